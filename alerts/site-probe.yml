@@ -220,6 +220,22 @@ groups:
           )
           or (site:up:fresh == 0 and last_over_time(site:down_since_all_were:fresh[2m]))
 
+      # The database's leader was shut down for a restart or an upgrade. A site that responds with errors may then be down
+      # for its whole RTO. PostgresNoLeader pages earlier if the database does not return.
+      - record: site:planned_database_outage
+        expr: >-
+          (
+            max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+            > min by (namespace, env, environment, team) (
+              ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+            )
+          )
+          and on (namespace, env, environment, team) (
+            last_over_time(ha_cause_info{service="postgres",cause="shut_down",exported_service=""}[90s])
+            and on (namespace, env, environment, team, scope)
+              last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
+          )
+
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
       # Thresholds: site:unready_patience_seconds = 75.
       - record: site:all_down_patience_seconds
@@ -232,7 +248,8 @@ groups:
             )
             or on (namespace, env, environment, team) label_replace(
               max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
-              and on (namespace, env, environment, team) site:answering:fresh offset 75s,
+              and on (namespace, env, environment, team) site:answering:fresh offset 75s
+              unless site:planned_database_outage,
               "answers", "yes", "", ""
             )
           )
@@ -315,7 +332,8 @@ groups:
               + on (namespace, env, environment, team) group_left ()
                 max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
             )
-            and site:answering:fresh offset 75s,
+            and site:answering:fresh offset 75s
+            unless on (namespace, env, environment, team) site:planned_database_outage,
             "answers", "yes", "", ""
           )
 

@@ -164,13 +164,25 @@ RULES: list[Rule] = [
             site:down and on () site:all_down
             or site:down and on (target_site) last_over_time(site:down_since_all_were:fresh[2m])"""),
     record(
+        "site:planned_database_outage",
+        why="""
+            The database's leader was shut down for a restart or an upgrade. A site that responds with errors may then be
+            down for its whole RTO. PostgresNoLeader pages earlier if the database does not return.""",
+        expr="""
+            max(ha_rto_objective_seconds{service="site"}) > on () min(ha_open_outage_seconds{service="site",scope!="all"})
+            and on () (
+              last_over_time(ha_cause_info{service="postgres",cause="shut_down"}[90s])
+              and on (scope) last_over_time(ha_open_outage_seconds{service="postgres"}[90s])
+            )"""),
+    record(
         "site:all_down_patience_seconds",
         why="How long all sites may be down. They get more time if one still responds, because the database may be failing over.",
         expr="""
             (
               label_replace(max(site_down_objective_seconds) unless on () site:answering:fresh, "answers", "no", "", "")
               or on () label_replace(
-                max(site_down_objective_seconds) + scalar(site:unready_patience_seconds) and on () site:answering:fresh offset 75s,
+                max(site_down_objective_seconds) + scalar(site:unready_patience_seconds) and on () site:answering:fresh offset 75s
+                unless on () site:planned_database_outage,
                 "answers", "yes", "", "")
             )
             and on () site:all_down"""),
@@ -203,7 +215,8 @@ RULES: list[Rule] = [
             or on (target_site) label_replace(
               site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
             or on (target_site) label_replace(
-              site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s,
+              site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
+              unless on () site:planned_database_outage,
               "answers", "yes", "", "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
