@@ -151,7 +151,7 @@ lab_pids() {
   for file in $(grep -slzF $option "${patterns[@]}" /proc/[0-9]*/environ); do
     file=${file#/proc/}
     # A postmaster sets no title for itself, and so keeps its environment.
-    [[ $(readlink "/proc/${file%/environ}/exe") == */postgres* ]] || echo "${file%/environ}"
+    [[ $(readlink "/proc/${file%/environ}/exe") =~ /postgres(ql/|$|\ ) ]] || echo "${file%/environ}"
   done
 }
 
