@@ -136,15 +136,25 @@ std::vector<Target> TargetsOf(const BoardPointer& board) {
 
 std::vector<ProbeTarget> ProbesOf(const BoardPointer& board) {
   return board->With([&](const DataSet& d) {
+    // A server that was restored from the state file is no member yet, but needs a label of its own.
+    Members servers = d.members().all();
+    std::set<MemberId> discovered;
+    for (auto& server : d.discovered().all()) {
+      const MemberId id{server.group, server.name};
+      const HostPort address = ParseHostPort(server.address).value_or(HostPort());
+      if (d.options().Site(id.site) == nullptr) continue;
+      if (servers[id].address.host.empty()) servers[id].address = {address.host, address.port};
+      discovered.insert(id);
+    }
     std::vector<ProbeTarget> probes;
-    for (auto& [id, member] : d.members().all()) {
-      const SiteOptions* site = d.options().Site(id.site);
-      if (site == nullptr || member.address.host.empty()) continue;
-      const std::string label = LabelOf(d.members().all(), id);
+    for (auto& [id, server] : servers) {
+      if (!server.address.configured && !discovered.contains(id)) continue;
+      const std::string label = LabelOf(servers, id);
       ProbeTarget& probe = probes.emplace_back();
       probe.name = d.options().name + "/" + label;
-      probe.labels = {{"pg_cluster", d.options().name}, {"target_site", site->name}, {"member", label}};
-      probe.Make<PostgresProber>(board, id, At(site->connection, member.address.host, member.address.port));
+      probe.labels = {{"pg_cluster", d.options().name}, {"target_site", id.site}, {"member", label}};
+      const ConnectionOptions& login = d.options().Site(id.site)->connection;
+      probe.Make<PostgresProber>(board, id, At(login, server.address.host, server.address.port));
     }
     return probes;
   });

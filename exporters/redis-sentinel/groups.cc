@@ -98,14 +98,23 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
     probes.back().Make<ServerProber>(board, type, name, connection, o.look_deadline);
   };
   board->With([&](const Deployment& d) {
-    for (auto& name : d.sentinels())
+    std::set<std::string> sentinels;
+    std::map<std::string, std::string> master_of_node;
+    for (auto& seed : o.sentinels)
+      if (const std::string name = ToText({seed.host, seed.port}); d.sentinels().contains(name)) sentinels.insert(name);
+    if (o.standalone()) {
+      for (auto& name : d.nodes()) master_of_node.emplace(name, d.MasterOf(name));
+    } else {
+      for (auto& server : d.discovered().all())
+        if (server.group.empty()) sentinels.insert(server.name);
+        else if (d.sets().contains(server.group)) master_of_node.emplace(server.name, server.group);
+    }
+    for (auto& name : sentinels)
       if (auto connection = ToSentinel(o, name); connection.ok()) add(ServerType::kSentinel, name, "", *connection);
     if (!o.redis_nodes) return;
-    for (auto& name : d.nodes()) {
-      const std::string master = d.MasterOf(name);
+    for (auto& [name, master] : master_of_node)
       if (auto announced = ParseHostPort(name); announced.ok())
         add(ServerType::kNode, name, o.prefix + master, At(NodeLogin(o, master), o.address_map.Dialled(*announced)));
-    }
   });
   return probes;
 }

@@ -234,6 +234,17 @@ bool Membership::IsRetired(const MemberId& id, const MemberId& leader, Instant n
   });
 }
 
+std::set<DiscoveredServers::Server> Membership::Discovered(const MemberId& leader, Instant now) const {
+  std::set<DiscoveredServers::Server> servers;
+  for (auto& [id, member] : members_) {
+    if (member.address.configured || member.address.host.empty()) continue;
+    const bool is_former_name = lists_.WasDropped(id, member) && IsAlias(id, now);
+    if (!is_former_name && !IsRetired(id, leader, now))
+      servers.insert({id.site, id.name, ToText(HostPort{member.address.host, member.address.port})});
+  }
+  return servers;
+}
+
 // A server is identified by its system identifier and its start time, whatever its address behind a route.
 std::string Membership::LandedOn(const SqlLook& look) const {
   if (look.answer != Answer::kAnswered) return "";

@@ -1,9 +1,11 @@
 #pragma once
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/verdict/discovered_servers.h"
 #include "exporters/postgres-ha/verdict/cluster_identity.h"
 #include "exporters/postgres-ha/verdict/members.h"
 #include "exporters/postgres-ha/verdict/patroni_lists.h"
@@ -49,6 +51,8 @@ class Membership {
   // Whether a standby was removed on purpose, and is not expected to respond: it was shut down, and Patroni no longer
   // lists it. The last standby is never retired, because no failover is possible without it.
   bool IsRetired(const MemberId& id, const MemberId& leader, Instant now) const;
+  // The members that only Patroni has named, without the retired ones and the former names of other members.
+  std::set<DiscoveredServers::Server> Discovered(const MemberId& leader, Instant now) const;
   // The label of the member that a session through a route reached. See Routes::Step() for the other results.
   std::string LandedOn(const SqlLook& look) const;
 

@@ -47,6 +47,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* dcs = std::get_if<DcsLook>(&e.seen)) history_.ObserveLock(site, *dcs, e.end, availability_.service());
   history_.Expire(e.end);
   for (auto& removed : members_.Expire(e.end)) history_.Forget(removed);
+  discovered_.Expire(e.end);
   pace_ = e.end < fast_until_ ? Pace::kFast : Pace::kCalm;
 }
 
@@ -90,6 +91,7 @@ void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now
   for (auto& [site, part] : by_site) patroni_.Step(site == e.member.site ? e.member : MemberId{site, ""}, part, e.end);
   for (auto& [from, to] : members_.ObservePatroni(e.member.site, by_site, time)) history_.Rename(from, to);
   availability_.ObservePatroni(members_, time, now);
+  discovered_.Set(members_.Discovered(history_.leader(), e.end));
 }
 
 void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now) {
@@ -146,11 +148,12 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
 
 int DataSet::saved_revision() const {
   return SavedRevision(services()) + history_.incidents().revision() + outage_.revision() +
-         members_.identity().revision();
+         members_.identity().revision() + discovered_.revision();
 }
 
 std::string DataSet::Save(const Now& now) const {
-  return StateFile(services(), now, {{"system_identifier", members_.identity().Confirmed()}});
+  return StateFile(services(), now,
+                   {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)}});
 }
 
 absl::Status DataSet::Restore(const std::string& saved, const Now& now) {
@@ -160,6 +163,7 @@ absl::Status DataSet::Restore(const std::string& saved, const Now& now) {
   if (!json.ok()) return json.status();
   RestoreServices(json->view(), now, services);
   members_.identity().Restore(std::string(json->view()["system_identifier"].String().value_or("")));
+  discovered_.Restore(json->view()["discovered"], options().forget_after, now);
   return absl::OkStatus();
 }
 

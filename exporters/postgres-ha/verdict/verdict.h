@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "common/verdict/board.h"
+#include "common/verdict/discovered_servers.h"
 #include "exporters/postgres-ha/verdict/availability.h"
 #include "exporters/postgres-ha/verdict/corroborator.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
@@ -32,13 +33,14 @@ class DataSet {
 
   Pace pace() const { return pace_; }
   int looks_revision() const { return 0; }
-  int targets_revision() const { return members_.revision(); }
+  int targets_revision() const { return members_.revision() + discovered_.revision(); }
   int saved_revision() const;
   std::string Save(const Now& now) const;
   absl::Status Restore(const std::string& saved, const Now& now);
 
   const DataSetOptions& options() const { return members_.options(); }
   const Membership& members() const { return members_; }
+  const DiscoveredServers& discovered() const { return discovered_; }
   const Service& postgres() const { return availability_.service(); }
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
@@ -62,6 +64,7 @@ class DataSet {
   Availability availability_;
   Routes routes_;
   Membership members_;
+  DiscoveredServers discovered_;
   WriteChecks write_checks_;
   FailoverHistory history_;
   PatroniFacts patroni_;

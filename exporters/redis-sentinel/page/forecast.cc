@@ -96,25 +96,13 @@ void CheckScenario(const Scenario& scenario, Checklist& list) {
   list.ExpectNoFailover("No impact: " + master + " remains the master.");
 }
 
-// A server with several addresses is represented by the announced one, or else by the first.
-bool RepresentsServer(const SetSnapshot& set, const std::string& name) {
-  const std::string& master = set.nodes.announced;
-  return name == master || std::ranges::none_of(set.node_names, [&](auto& other) {
-           return (other == master || other < name) && IsSame(set.nodes.all, name, other);
-         });
-}
-
 std::vector<ServicePart> PartsOf(const SetSnapshot& set) {
   std::vector<ServicePart> parts;
   auto add = [&](const std::string& name, const std::string& address) {
     const auto at = ParseHostPort(address);
     parts.push_back({name, at.ok() ? MachineOf(at->host) : "", std::string(SiteOf(set.options.sites, address))});
   };
-  for (auto& name : set.node_names) {
-    const bool is_member =
-        !IsRetired(set, name) && !set.stale_entries.contains(name) && !IsForeign(set.nodes.all, name);
-    if (is_member && RepresentsServer(set, name)) add(name, name);
-  }
+  for (auto& name : MemberNodes(set)) add(name, name);
   for (auto& sentinel : set.expected_sentinels) add(SentinelPart(sentinel), sentinel);
   return parts;
 }

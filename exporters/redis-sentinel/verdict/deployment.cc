@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/state_files.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {
 
@@ -12,6 +13,9 @@ std::string SeedName(const RedisAddress& seed) { return ToText(HostPort{seed.hos
 
 // Who moves a master removes it first, and lets it be monitored again.
 constexpr Duration kRetiredAfter = std::chrono::minutes(1);
+
+// Updating the targets of /discovery takes a snapshot of every set.
+constexpr Duration kDiscoveryInterval = std::chrono::seconds(5);
 
 // Of a hundred masters events come by the hundred.
 constexpr Duration kLookAgain = std::chrono::seconds(1);
@@ -73,6 +77,7 @@ void Deployment::Step(const RedisEvidence& e, const Now& now) {
     curious_at_ = e.end;
     ++looks_revision_;
   }
+  discovered_.Expire(e.end);
   fast_ = std::any_of(sets_.begin(), sets_.end(),
                       [&](auto& item) { return item.second.wants_fast_polls(e.end); });
 }
@@ -98,7 +103,26 @@ void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const No
       return options_.masters.count(name) ||
              e.end - listed_[name] <= (retired ? std::min(kRetiredAfter, options_.forget_after) : options_.forget_after);
     });
+  const int targets_before = targets_revision_;
   Refresh();
+  const bool due = targets_revision_ != targets_before || e.end - discovered_at_ >= kDiscoveryInterval;
+  if (due && !look.views.empty()) UpdateDiscovered(now);
+}
+
+// A Sentinel also lists the servers that are down, so what it reports supersedes the state file.
+void Deployment::UpdateDiscovered(const Now& now) {
+  std::set<DiscoveredServers::Server> servers;
+  bool complete = true;
+  for (auto& [master, set] : sets_) {
+    const SetSnapshot snapshot = set.Snapshot(now);
+    complete = complete && (!snapshot.views.empty() || snapshot.removed);
+    for (auto& node : MemberNodes(snapshot)) servers.insert({master, node, node});
+    for (auto& sentinel : snapshot.expected_sentinels)
+      if (sentinels_.contains(sentinel)) servers.insert({"", sentinel, sentinel});
+  }
+  discovered_.Set(std::move(servers));
+  if (complete) discovered_.DropRestored();
+  discovered_at_ = now.at;
 }
 
 ReplicationSet* Deployment::SetOf(const std::string& name) {
@@ -228,7 +252,7 @@ const SentinelLook* Deployment::LastSentinelPoll(const std::string& sentinel) co
 }
 
 int Deployment::saved_revision() const {
-  int revision = saved_revision_;
+  int revision = saved_revision_ + discovered_.revision();
   for (auto& [name, set] : sets_) revision += set.saved_revision();
   return revision;
 }
@@ -243,7 +267,7 @@ std::string Deployment::Save(const Now& now) const {
     master.emplace(master.begin(), "name", name);
     masters.push_back(master);
   }
-  return StateFile(services, now, {{"masters", masters}});
+  return StateFile(services, now, {{"masters", masters}, {"discovered", discovered_.Save(now)}});
 }
 
 // Masters that the Sentinels told an earlier process of are watched from the start: that no
@@ -261,5 +285,6 @@ absl::Status Deployment::Restore(const std::string& saved, const Now& now) {
   std::vector<Service*> services;
   for (auto& [name, set] : sets_) services.push_back(&set.service());
   RestoreServices(json->view(), now, services);
+  discovered_.Restore(json->view()["discovered"], options_.forget_after, now);
   return absl::OkStatus();
 }

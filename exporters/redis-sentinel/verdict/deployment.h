@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/verdict/board.h"
+#include "common/verdict/discovered_servers.h"
 #include "exporters/redis-sentinel/verdict/replication_set.h"
 
 // The verdict on a deployment: all that its Sentinels monitor. Finds nodes and Sentinels from what
@@ -23,7 +24,7 @@ class Deployment {
   DeploymentSnapshot Snapshot(const Now& now) const;
   Pace pace() const { return fast_ ? Pace::kFast : Pace::kCalm; }
   int looks_revision() const { return looks_revision_; }
-  int targets_revision() const { return targets_revision_; }
+  int targets_revision() const { return targets_revision_ + discovered_.revision(); }
   int saved_revision() const;
   std::string Save(const Now& now) const;
   absl::Status Restore(const std::string& saved, const Now& now);
@@ -33,6 +34,8 @@ class Deployment {
   // announced does not answer.
   const std::set<std::string>& nodes() const { return nodes_; }
   const std::set<std::string>& sentinels() const { return sentinels_; }
+  // The group of a node is its master name, and that of a Sentinel is empty.
+  const DiscoveredServers& discovered() const { return discovered_; }
   std::string AnnouncedMaster(const std::string& name) const;  // where clients are sent, or ""
   std::string ServerOf(const std::string& name) const;  // process and history there, "" if not known
   std::string MasterOf(const std::string& node) const;  // the first that knows it, or ""
@@ -52,6 +55,7 @@ class Deployment {
   bool Answers(const std::string& sentinel) const;  // at its newest look
   void Recognise(const SentinelLook& look);
   void Refresh();  // nodes_ and sentinels_
+  void UpdateDiscovered(const Now& now);
 
   DeploymentOptions options_;
   std::map<std::string, ReplicationSet> sets_;
@@ -60,6 +64,8 @@ class Deployment {
   std::map<std::string, std::string> same_as_;  // name of a Sentinel -> the one that counts
   Instant answered_ = Instant();                // a Sentinel, last
   std::set<std::string> nodes_, sentinels_;
+  DiscoveredServers discovered_;
+  Instant discovered_at_ = Instant();
   Heard heard_;
   bool fast_ = false;
   bool curious_ = false;  // an event asks for looks that have not been asked for yet

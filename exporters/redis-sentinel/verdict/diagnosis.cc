@@ -117,6 +117,21 @@ bool IsRetired(const SetSnapshot& set, const std::string& name) {
   return !set.views.empty() && set.nodes.Answer(name) == nullptr && std::ranges::none_of(set.views, lists_it);
 }
 
+std::vector<std::string> MemberNodes(const SetSnapshot& set) {
+  const std::string& master = set.nodes.announced;
+  std::vector<std::string> names;
+  for (auto& name : set.node_names) {
+    // A server with several addresses is represented by the announced one, or else by the first.
+    auto represents_it = [&](auto& other) {
+      return name != master && (other == master || other < name) && IsSame(set.nodes.all, name, other);
+    };
+    const bool is_member =
+        !IsRetired(set, name) && !set.stale_entries.contains(name) && !IsForeign(set.nodes.all, name);
+    if (is_member && std::ranges::none_of(set.node_names, represents_it)) names.push_back(name);
+  }
+  return names;
+}
+
 std::vector<Found> CausesOf(const SetSnapshot& set) {
   std::vector<Found> causes;
   auto add = [&](const Cause* cause, const std::string& node) {

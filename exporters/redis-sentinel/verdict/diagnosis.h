@@ -23,3 +23,6 @@ std::optional<Found> UnfitSuccessor(const WatchedNodes& nodes, const MasterView&
 std::vector<std::string> OtherMasters(const WatchedNodes& nodes);
 // Whether the node neither responds nor is listed by any Sentinel, like the former address of a container.
 bool IsRetired(const SetSnapshot& set, const std::string& name);
+
+// One name for each server of the set. Removed and foreign nodes, and the old addresses of moved ones, are left out.
+std::vector<std::string> MemberNodes(const SetSnapshot& set);

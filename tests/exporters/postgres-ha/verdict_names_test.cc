@@ -96,6 +96,52 @@ TEST(Names, RecreatedAndPromotedStandbyIsOneServer) {
   EXPECT_EQ(c.set.postgres().failovers().size(), 1u);
 }
 
+std::vector<std::string> Targets(const DataSet& set) {
+  std::vector<std::string> targets;
+  for (auto& server : set.discovered().all()) targets.push_back(server.name + " " + server.address);
+  return targets;
+}
+
+Cluster ThreeMembers() {
+  return {DataSet(FoundByPatroni({{"home", "10.0.0.1"}})),
+          {{"pg1", "10.0.0.1", Primary(1000, 1, 11)},
+           {"pg2", "10.0.0.2", Standby(1000, 1, 12)},
+           {"pg3", "10.0.0.3", Standby(1000, 1, 13)}},
+          {}};
+}
+
+TEST(DiscoveryTargets, KeepACrashedMemberAndDropARemovedOne) {
+  for (const bool shut_down : {false, true}) {
+    Cluster c = ThreeMembers();
+    c.Run(0, 10);
+    const int revision = c.set.targets_revision();
+    c.servers[2].look = Failed(Answer::kRefused, shut_down);
+    c.Run(10, 12);
+    c.servers.pop_back();
+    c.Run(12, 20);
+    EXPECT_EQ(Targets(c.set).size(), shut_down ? 2u : 3u);
+    EXPECT_EQ(c.set.targets_revision() > revision, shut_down);
+  }
+}
+
+TEST(DiscoveryTargets, KeepACrashedMemberAcrossRestartsUntilItIsForgotten) {
+  Cluster c = ThreeMembers();
+  c.Run(0, 10);
+  c.servers.pop_back();
+  c.servers[1].host = "10.0.0.9";
+  const double forget_after = Seconds(c.set.options().forget_after);
+  for (const double at : {20.0, forget_after}) {
+    const std::string saved = c.set.Save(NowAt(at));
+    c.set = ThreeMembers().set;
+    ASSERT_TRUE(c.set.Restore(saved, NowAt(at)).ok());
+    EXPECT_EQ(Targets(c.set).size(), 3u);
+    c.Run(at, at + 10);
+    EXPECT_THAT(Targets(c.set), testing::ElementsAre("pg1 10.0.0.1:5432", "pg2 10.0.0.9:5432", "pg3 10.0.0.3:5432"));
+  }
+  c.Run(forget_after + 20, forget_after + 22);
+  EXPECT_EQ(Targets(c.set).size(), 2u);
+}
+
 TEST(Names, ALeaderThatIsRenamedStaysTheLeader) {
   for (bool restarted : {false, true}) {
     Cluster c{DataSet(FoundByPatroni({{"home", "10.0.0.1"}})),

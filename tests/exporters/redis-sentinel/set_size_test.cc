@@ -35,6 +35,15 @@ class Replicas {
   }
   double Known() const { return ValueOf(deployment_, now_, "redis_sentinel_known_replicas" + kName); }
   std::string Runbook() const { return DescribeDeployment(deployment_, NowAt(now_)).at(0).now.runbook; }
+  // The replicas and the number of Sentinels that /discovery lists.
+  std::pair<std::set<std::string>, int> Targets() const {
+    std::pair<std::set<std::string>, int> targets;
+    for (auto& server : deployment_.discovered().all()) {
+      targets.second += server.group.empty();
+      if (!server.group.empty() && server.name != k1) targets.first.insert(server.name);
+    }
+    return targets;
+  }
 
  private:
   static DeploymentOptions Options(int expected) {
@@ -80,6 +89,24 @@ TEST(SetSize, FollowsScalingInBothDirections) {
 TEST(SetSize, EntriesThatAreDownFromTheStartCountUnlessTheNumberIsConfigured) {
   EXPECT_EQ(Replicas().List({3, 4}, {1, 2}).Known(), 4);
   EXPECT_EQ(Replicas(2).List({3, 4}, {1, 2}).Known(), 2);
+}
+
+TEST(DiscoveryTargets, KeepAReplicaThatIsDownAndDropOldAddresses) {
+  using Names = std::set<std::string>;
+  Replicas set;
+  set.List({1, 2}, {}).List({2}, {1});
+  EXPECT_EQ(set.Targets(), std::pair(Names{"10.88.1.1:6379", "10.88.1.2:6379"}, 3));
+  set.List({2, 3}, {1}).List({2, 3}, {1});
+  EXPECT_EQ(set.Targets(), std::pair(Names{"10.88.1.2:6379", "10.88.1.3:6379"}, 3));
+  set.List({2}, {}).List({2}, {});  // After SENTINEL RESET. The last poll of the removed replica has expired.
+  EXPECT_EQ(set.Targets(), std::pair(Names{"10.88.1.2:6379"}, 3));
+}
+
+TEST(DiscoveryTargets, ComeFromTheStateFileUntilASentinelResponds) {
+  Replicas set;
+  const auto before = set.List({1, 2}, {}).Targets();
+  EXPECT_EQ(set.RestartExporter().Targets(), before);
+  EXPECT_EQ(set.List({4}, {}).Targets().first, std::set<std::string>{"10.88.1.4:6379"});
 }
 
 }  // namespace set_size_test
