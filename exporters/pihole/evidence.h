@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/dns/server.h"
 #include "common/verdict/evidence_queue.h"
 #include "common/verdict/eye_board.h"
 #include "exporters/pihole/api_snapshot.h"
@@ -37,7 +38,13 @@ struct SeatLook {
   std::string url, sid;
 };
 
+// Whether one of a Pi-hole's configured upstreams resolves public names for the exporter.
+struct UpstreamLook {
+  DnsServer upstream;
+  bool resolves = false;
+};
+
 struct PiholeEvidence : Look {
   std::string pihole;
-  std::variant<DnsLook, ApiLook, SeatLook> seen;
+  std::variant<DnsLook, ApiLook, SeatLook, UpstreamLook> seen;
 };

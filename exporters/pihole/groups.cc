@@ -1,26 +1,43 @@
 #include "exporters/pihole/groups.h"
 
 #include "common/app/installation.h"
+#include "common/host_port.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_eye.h"
 #include "exporters/pihole/eyes/dns_eye.h"
+#include "exporters/pihole/eyes/upstream_eye.h"
 #include "exporters/pihole/page/page.h"
 #include "exporters/pihole/page/standard_series.h"
 
 namespace {
 
 constexpr char kGroup[] = "piholes";
+constexpr Duration kUpstreamDeadline = std::chrono::seconds(2);
 
 using BoardPointer = std::shared_ptr<PiholesBoard>;
 
 Target MakeTarget(std::string kind, const std::string& name, Duration look_deadline) {
   Target t;
   t.kind = std::move(kind);
-  t.what = t.kind == "pihole_dns" ? "DNS" : "API";
+  t.what = t.kind == "pihole_api" ? "API" : "DNS";
   t.name = name;
   t.collects = false;
   t.look_deadline = look_deadline;
   return t;
+}
+
+// A forecast needs them only if the Pi-hole has a choice. A monitored Pi-hole is polled anyway, and a loopback address
+// would lead to the exporter's own machine.
+void AddUpstreams(const BoardPointer& board, const PiholesOptions& all, const PiholeOptions& pihole,
+                  std::vector<Target>& targets) {
+  if (pihole.upstreams.size() < 2) return;
+  for (auto& upstream : pihole.upstreams) {
+    const bool is_monitored = std::ranges::any_of(all.piholes, [&](auto& other) { return other.dns == upstream; });
+    if (is_monitored || IsLoopbackAddress(upstream.host)) continue;
+    const std::string name = pihole.name + "/" + ToText(HostPort{upstream.host, upstream.port});
+    targets.push_back(MakeTarget("pihole_upstream", name, kUpstreamDeadline));
+    targets.back().Make<UpstreamEye>(board, pihole.name, upstream, all.probes, all.intervals.dns);
+  }
 }
 
 std::vector<Target> TargetsOf(const BoardPointer& board) {
@@ -30,6 +47,7 @@ std::vector<Target> TargetsOf(const BoardPointer& board) {
     targets.push_back(MakeTarget("pihole_dns", pihole.name, DnsLookDeadline(all.probes)));
     targets.back().Make<DnsEye>(board, pihole.name, pihole.dns, all.probes, all.intervals.dns,
                                 all.intervals.chaos);
+    AddUpstreams(board, all, pihole, targets);
     if (pihole.api.mode == ApiMode::kOff) continue;
     targets.push_back(MakeTarget("pihole_api", pihole.name, ApiPoll::LookDeadline(pihole.api)));
     targets.back().Make<ApiEye>(board, pihole.name, pihole.api, ApiIntervals(all.intervals), all.drift);

@@ -11,8 +11,6 @@
 
 namespace {
 
-bool IsLoopbackAddress(const std::string& host) { return host.starts_with("127.") || host == "::1"; }
-
 // The machine of an upstream. A loopback address means the machine of the Pi-hole that uses it.
 std::string MachineOfUpstream(const UpstreamUse& upstream, const PiholeSnapshot& user) {
   return MachineOf(IsLoopbackAddress(upstream.host) ? user.dns_server.host : upstream.host);
@@ -132,6 +130,7 @@ class DnsChecklist {
     Tri all_kept = true;
     Tri any_kept = false;
     bool loses_unlisted = false;
+    const UpstreamUse* verified = nullptr;
     long long busiest_kept = 0;  // The recent queries of one upstream.
     long long busiest_lost = 0;
     for (auto& upstream : pihole.upstreams) {
@@ -139,6 +138,8 @@ class DnsChecklist {
       all_kept = Both(all_kept, kept);
       any_kept = Either(any_kept, kept);
       loses_unlisted = loses_unlisted || (!kept.IsYes() && !upstream.configured);
+      const bool responds = upstream.responds || PiholeAt(upstream, pihole, snapshot_) != nullptr;
+      if (kept.IsYes() && upstream.configured && upstream.in_use && responds) verified = &upstream;
       long long& busiest = kept.IsYes() ? busiest_kept : busiest_lost;
       if (upstream.configured) busiest = std::max(busiest, upstream.recent_queries);
     }
@@ -153,8 +154,9 @@ class DnsChecklist {
               "List its upstreams for public names under its key upstreams. Give it its own records for local names."};
     // A dead upstream receives only the queries that go to all of them, so the busiest one works.
     if (busiest_kept > busiest_lost) return {true, name + " keeps the upstream that handles most of its queries."};
-    return {Tri(), "It is unknown whether the other upstreams of " + name + " work, because it does not prefer them.",
-            "Give " + name + " only upstreams that remain, or put one of them first and set strict-order."};
+    if (verified != nullptr) return {true, name + " keeps " + UpstreamPart(*verified) + ", which resolves names."};
+    return {Tri(), "No remaining upstream of " + name + " is both in use and responding to the exporter.",
+            "Let the exporter query them, or put one of them first and set strict-order."};
   }
 
   Tri Remains(const UpstreamUse& upstream, const PiholeSnapshot& user) {

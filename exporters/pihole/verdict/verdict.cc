@@ -82,6 +82,8 @@ void Piholes::Step(const PiholeEvidence& e, const Now& now) {
     watched->cache.Step(api->snapshot->replies);
     drift_.Step(e.pihole, api->snapshot->config, options_.drift.reference, now);
     NoteState(*watched, now);
+  } else if (auto* upstream = std::get_if<UpstreamLook>(&e.seen)) {
+    watched->upstreams.Observe(upstream->upstream, upstream->resolves, e.end, options_.intervals.dns);
   } else if (auto* seat = std::get_if<SeatLook>(&e.seen)) {
     auto kept = seats_.find(e.pihole);
     const bool same_url = kept != seats_.end() && kept->second.url == seat->url;
@@ -174,13 +176,6 @@ PiholesSnapshot Piholes::Snapshot(const Now& now) const {
     const Watched& watched = piholes_.at(options.name);
     const std::optional<PiholeState> state = StateOfWatched(watched, now.at);
     const Tri resolves = watched.dns.Resolves(now.at);
-    std::vector<UpstreamUse> upstreams = watched.upstreams.Upstreams(now.at);
-    for (auto& configured : options.upstreams) {
-      auto found = std::ranges::find_if(
-          upstreams, [&](auto& each) { return each.host == configured.host && each.port == configured.port; });
-      if (found == upstreams.end()) found = upstreams.insert(found, {configured.host, configured.port});
-      found->configured = true;
-    }
     snapshot.piholes.push_back({
         .name = options.name,
         .dns_server = options.dns,
@@ -194,7 +189,7 @@ PiholesSnapshot Piholes::Snapshot(const Now& now) const {
         .filters = resolves.IsYes() && watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed,
         .degradation = watched.DegradationAt(now.at),
         .polled = watched.polled,
-        .upstreams = std::move(upstreams),
+        .upstreams = watched.upstreams.Upstreams(options.upstreams, now.at),
         .dns = watched.dns,
         .api = watched.api,
         .cache = watched.cache,

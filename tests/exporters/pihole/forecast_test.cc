@@ -17,6 +17,7 @@ struct Network {
   Outcomes outcomes_of_b = {};
   double age_seconds = 1;
   std::map<std::string, std::vector<std::string>> records = {};  // As the API of each Pi-hole reports them.
+  std::vector<UpstreamLook> upstream_polls_of_b = {};
 
   // The outcome, and the first precondition that is not met: "down upstream_remains".
   std::string Without(const std::string& gone) const {
@@ -26,6 +27,7 @@ struct Network {
       piholes.Step(Poll(minute, "a", a, {}), NowAt(60 * minute + 0.1));
       piholes.Step(Poll(minute, "b", b, outcomes_of_b), NowAt(60 * minute + 0.1));
     }
+    for (auto& poll : upstream_polls_of_b) piholes.Step({{"upstream", At(60.2), At(60.3)}, "b", poll}, NowAt(60.3));
     for (auto& [name, hosts] : records) {
       auto api = std::make_shared<ApiSnapshot>();
       api->config = {std::make_shared<const ConfigItems>(FingerprintsOf({{"dns_hosts", hosts}})), At(60.5),
@@ -84,6 +86,17 @@ TEST(PiholeForecast, TheBusiestUpstreamMustRemainBecauseTheOthersMayBeDead) {
   EXPECT_EQ(network.Without("10.0.0.2"), "unknown upstream_remains");
   network.b["9.9.9.9#53"] = 12;
   EXPECT_EQ(network.Without("10.0.0.2"), "works");
+}
+
+TEST(PiholeForecast, ASpareUpstreamCountsIfItIsInUseAndResolves) {
+  Network network{.keys_of_b = "dns: 10.0.0.3, upstreams: ['10.0.0.2:5335', 9.9.9.9]"};
+  network.b = {{"10.0.0.2#5335", 9}, {"9.9.9.9#53", 2}};
+  network.upstream_polls_of_b = {{{"10.0.0.2", 5335}, true}, {{"9.9.9.9", 53}, false}};
+  EXPECT_EQ(network.Without("10.0.0.2"), "unknown upstream_remains");
+  network.upstream_polls_of_b[1].resolves = true;
+  EXPECT_EQ(network.Without("10.0.0.2"), "works");
+  network.b["9.9.9.9#53"] = 0;  // With strict-order, every query would first wait for the lost upstream.
+  EXPECT_EQ(network.Without("10.0.0.2"), "unknown upstream_remains");
 }
 
 TEST(PiholeForecast, AnUnlistedUpstreamMayServeALocalDomain) {

@@ -1,7 +1,9 @@
 // Tests the eye against a real resolver, dnsmasq, in unusual set-ups.
 #include <gtest/gtest.h>
 
+#include "exporters/pihole/eyes/upstream_eye.h"
 #include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/page/page.h"
 #include "tests/common/dnsmasq.h"
 #include "tests/exporters/pihole/dns_watch.h"
 
@@ -62,6 +64,23 @@ TEST(PiholeRealResolvers, AreJudgedByWhatTheirClientsGet) {
     EXPECT_EQ(watch.State(), home.state) << home.name;
     EXPECT_EQ(next.status.ok(), std::string(home.why).empty()) << home.name << ": " << next.status;
     EXPECT_NE(next.status.message().find(home.why), std::string::npos) << home.name << ": " << next.status;
+  }
+}
+
+TEST(PiholeRealResolvers, AnUpstreamRespondsOnlyIfItResolvesPublicNames) {
+  if (!Dnsmasq::Installed()) GTEST_SKIP() << "needs dnsmasq";
+  for (const bool resolves : {true, false}) {
+    Dnsmasq server(resolves ? Internet({}) : std::vector<std::string>{"--host-record=pi.hole,127.0.0.1"});
+    server.Await("pi.hole");
+    const DnsServer upstream{"127.0.0.1", server.port()};
+    Fields fields = Fields::FromText("c.yml", "piholes: [{name: a, dns: 10.0.0.2}]");
+    PiholesOptions options = ReadPiholes(fields).value();
+    options.piholes[0].upstreams = {upstream};
+    auto board = std::make_shared<PiholesBoard>(Piholes(options), PiholesRenderer());
+    UpstreamEye eye(board, "a", upstream, options.probes, options.intervals.dns);
+    EXPECT_TRUE(eye.Look(Deadline::In(std::chrono::seconds(30))).status.ok());
+    const PiholesSnapshot snapshot = board->With([](const Piholes& piholes) { return piholes.Snapshot(Now::Read()); });
+    EXPECT_EQ(snapshot.piholes.at(0).upstreams.at(0).responds, resolves);
   }
 }
 
