@@ -193,6 +193,19 @@ int CheckSuccessorMinReplicas(const Scenario& scenario, const NodeNames& candida
   return most_required;
 }
 
+// A node that loaded a full copy without writing it to disk may have an unrelated snapshot, or none. Its snapshot
+// counts only if it was saved while the node was known to be the master.
+std::optional<double> SnapshotAgeSeconds(const Scenario& scenario, const std::string& name) {
+  const Info& master = *scenario.set.nodes.Answer(name);
+  if (!master.server_time_microseconds || !master.rdb_last_save_unix) return {};
+  // Both times are from the node's own clock.
+  const double age = std::floor(static_cast<double>(*master.server_time_microseconds) / 1e6) -
+                     static_cast<double>(*master.rdb_last_save_unix);
+  const std::optional<Instant>& master_since = scenario.set.nodes.all.at(name).master_since;
+  const bool saved_as_master = master_since && age + 1 < Seconds(scenario.Polled(name) - *master_since);
+  return scenario.SettingsOf(name).loads_diskless != true || saved_as_master ? std::optional(age) : std::nullopt;
+}
+
 // A master that returns within down-after keeps its role, and the replicas copy whatever it loaded from disk. Returns
 // the writes that this would lose after a crash, in seconds.
 std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list) {
@@ -228,14 +241,11 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
   } else if (!settings.saves_snapshots && promised != "rdb" && promised != "any") {
     list.Unknown(kQuickReboot, name + " has no append-only file, so a restart may empty it and its replicas.",
                  "Set persistence to rdb or none, or grant the exporter +config|get and set read_settings: true.");
-  } else if (settings.loads_diskless == true || !master.server_time_microseconds || !master.rdb_last_save_unix) {
+  } else if (const std::optional<double> age = SnapshotAgeSeconds(scenario, name); !age) {
     list.Unknown(kQuickReboot, "The age of the snapshot on " + name + " is unknown.",
-                 "Set appendonly yes on it, or repl-diskless-load disabled.");
+                 "Run BGSAVE on it, or set appendonly yes or repl-diskless-load disabled.");
   } else {
-    // Both times are from the node's own clock.
-    const double age = std::floor(static_cast<double>(*master.server_time_microseconds) / 1e6) -
-                       static_cast<double>(*master.rdb_last_save_unix);
-    const double loss = master.unsaved_changes == 0 ? 0 : std::max(1.0, age);
+    const double loss = master.unsaved_changes == 0 ? 0 : std::max(1.0, *age);
     return met("The master would reload its snapshot. A crash costs the last " + RoundedInWords(loss) +
                    " of writes; BGSAVE or appendonly yes reduces that.",
                loss);

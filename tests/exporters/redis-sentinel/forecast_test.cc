@@ -232,6 +232,15 @@ TEST(RedisForecast, EveryReplicaThatMayBeChosenMustBeVerified) {
   EXPECT_EQ(copying.Answer(k1), "candidate failed");
 }
 
+TEST(RedisForecast, AfterADisklessLoadOnlyANewerSnapshotCounts) {
+  Hosts hosts;
+  hosts.settings->loads_diskless = true;
+  hosts.UseSnapshots(20, 5);
+  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
+  hosts.UseSnapshots(1, 5);  // The node has been polled as the master for 3 s.
+  EXPECT_EQ(hosts.Answer(k1), "yes");
+}
+
 TEST(RedisForecast, QuickRebootNeedsPersistence) {
   Hosts hosts;
   hosts.UseSnapshots(20, 5);
