@@ -77,15 +77,15 @@ macro(exporter_package name port summary)
 endmacro()
 
 set(postgres-ha_package 10061 "Prometheus exporter for PostgreSQL with Patroni
- It measures failovers and tells whether the next one would work.")
+ It measures failovers and reports whether the next one would work.")
 set(redis-sentinel_package 10062 "Prometheus exporter for Redis Sentinel
- It measures failovers and tells whether the next one would work.")
+ It measures failovers and reports whether the next one would work.")
 set(pihole_package 10063 "Prometheus exporter for Pi-holes
- It tells whether each of them resolves and blocks.")
+ It reports whether each of them resolves and blocks.")
 set(backup-status_package 10064 "Prometheus exporter for backups
- It tells whether they were made on time and would restore.")
+ It reports whether they were made on time and would restore.")
 set(site-probe_package 10065 "Prometheus exporter for two sites behind one public name
- It tells whether the other site would take over, and what clients lost.")
+ It reports whether a failover to the other site would succeed, and what clients lost.")
 foreach(exporter ${EXPORTERS})
   if(DEFINED ${exporter}_package)
     exporter_package(${exporter} ${${exporter}_package})

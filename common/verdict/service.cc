@@ -31,7 +31,7 @@ const Metric kOpenOutage("ha_open_outage_start_timestamp_seconds", Type::kGauge,
                          "there is none.",
                          "service", "scope");
 const Metric kOpenSeconds("ha_open_outage_seconds", Type::kGauge,
-                          "How long the current outage has lasted, whatever the wall clock says. Absent: there is "
+                          "How long the current outage has lasted, regardless of the wall clock. Absent: there is "
                           "none.",
                           "service", "scope");
 const Metric kLastStart("ha_last_outage_start_timestamp_seconds", Type::kGauge,

@@ -7,7 +7,7 @@ inline const std::vector<IncidentKind> kPostgresIncidents = {
     {"in_place_recovery", " crashed and recovered, without a failover"},
     {"restart", " was restarted, without a failover"},
     {"demotion", " was demoted and promoted again"},
-    {"timeline_regression", " took over with an older timeline than the last leader had",
+    {"timeline_regression", " was promoted with an older timeline than the last leader had",
      "PostgresTimelineWentBack", true},
     {"split_brain", " no longer accepts writes: the split brain is over", "PostgresSplitBrain", true},
     {"older_data", " came back with older data than it had", "PostgresDataLost", true},

@@ -64,7 +64,7 @@ DrillKind DatabaseFailover() {
           "pg_cluster",
           {{"the database or its write port is down",
             R"(min(ha_service_up{service=~"postgres|postgres_rw",scope=$scope}) == 1)"},
-           {"no other member could take over", AsMany("postgres_ha_patroni_failover_candidates{pg_cluster=$scope}")},
+           {"there is no failover candidate", AsMany("postgres_ha_patroni_failover_candidates{pg_cluster=$scope}")},
            {"failover is paused", "max(postgres_ha_patroni_paused{pg_cluster=$scope}) == 0"}},
           OutageBegan(kPostgres),
           {{"failover to another member", Failover(kPostgres)},

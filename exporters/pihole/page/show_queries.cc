@@ -4,7 +4,7 @@
 namespace {
 
 const Metric kEnabled("pihole_blocking_enabled", Type::kGauge,
-                      "Whether blocking is enabled, according to the API. ha_service_up shows whether it works.",
+                      "Whether blocking is enabled, according to the API. ha_service_up shows the actual state.",
                       "pihole");
 const Metric kBlocking("pihole_blocking_state", Type::kStateSet,
                        "State of blocking, according to the API; failure: the DNS engine failed.", "pihole",

@@ -53,9 +53,9 @@ ReportCard TroubleCard(const PiholesSnapshot& snapshot) {
   }
   AddAdvice(troubled, card);
   if (unhealthy.empty())
-    card.title = "DNS works, but the state of " + Joined(unknown) + " is unknown";
+    card.title = "DNS is up, but the state of " + Joined(unknown) + " is unknown";
   else
-    card.title = "DNS works, but " + Joined(unhealthy) + (unhealthy.size() == 1 ? " is" : " are") + " not healthy";
+    card.title = "DNS is up, but " + Joined(unhealthy) + (unhealthy.size() == 1 ? " is" : " are") + " not healthy";
   return card;
 }
 
@@ -72,7 +72,7 @@ ReportCard HeadlineCard(const PiholesSnapshot& snapshot) {
   ReportCard card = TroubleCard(snapshot);
   if (snapshot.up.IsUnknown()) {
     card.grade = Grade::kUnknown;
-    card.title = resolves ? "DNS works, but it is unknown whether ads are blocked" : "It is unknown whether DNS works";
+    card.title = resolves ? "DNS is up, but it is unknown whether ads are blocked" : "It is unknown whether DNS is up";
     if (!resolves) card.lead = "The exporter would not notice a failure.";
     for (auto& pihole : piholes)
       if (pihole.diagnosis.cause == nullptr)
@@ -83,13 +83,13 @@ ReportCard HeadlineCard(const PiholesSnapshot& snapshot) {
   if (snapshot.up.IsYes() && card.rows.empty()) {
     const std::string lead =
         one ? "The Pi-hole resolves and blocks." : Joined(snapshot.Filtering()) + " resolve and block.";
-    return {Grade::kGood, "DNS works", lead, {}, ""};
+    return {Grade::kGood, "DNS is up", lead, {}, ""};
   }
   // Two failures have their own alert, which pages.
   if (std::count_if(piholes.begin(), piholes.end(), FailsToResolve) > 1) card.runbook = "PiholesDown";
   if (snapshot.up.IsYes()) return card;
   card.grade = Grade::kDown;
-  card.title = resolves ? "DNS works, but nothing is blocked" : "DNS is down";
+  card.title = resolves ? "DNS is up, but nothing is blocked" : "DNS is down";
   card.lead = std::string(one ? "The Pi-hole has not" : "No Pi-hole has") + " resolved and blocked names " +
               ForSince(snapshot.all.Summary(snapshot.now).down_unix_seconds, snapshot.now) + ".";
   if (!one) card.runbook = "PiholesDown";

@@ -199,7 +199,7 @@ void CheckRoute(const Scenario& s, const SiteOptions& site, const RouteOptions& 
 
   const std::optional<bool> up = s.cluster.routes.services.at(route.kind).Summary(s.cluster.now).up;
   if (up != true && route.kind == RouteKind::kReadWrite)
-    return list.Unknown(name, address + " is not known to work now.", "Check the write port on the status page.");
+    return list.Unknown(name, address + " is not known to be up now.", "Check the write port on the status page.");
   const auto unreached =
       std::find_if(leaders.begin(), leaders.end(), [&](auto* m) { return !HasWorkingProxy(s, site, route, *m); });
   if (unreached == leaders.end())

@@ -19,7 +19,7 @@ bool CheckClusterState(const ClusterSnapshot& cluster, Checklist& list) {
   constexpr std::string_view kName = "cluster_up";
   const MemberSnapshot* leader = cluster.leader();
   if (!cluster.state.up || leader == nullptr || (*cluster.state.up && !leader->responds))
-    list.Unknown(kName, "It is not known whether the cluster works now.", "See the causes on the status page.");
+    list.Unknown(kName, "It is not known whether the cluster is up now.", "See the causes on the status page.");
   else if (!*cluster.state.up)
     list.Failed(kName, "The cluster is down already.", leader->poll.last.end);
   else if (cluster.state.split_brain)

@@ -199,9 +199,9 @@ ReportCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
   if (best == nullptr && candidates.unknown)
     return {Grade::kWarn, "It is unknown whether it would survive the next failure", "", {}, ""};
   if (best == nullptr)
-    return {Grade::kWarn, "No member can take over", "", candidates.rows, "PostgresNoFailoverCandidate"};
+    return {Grade::kWarn, "No member can be promoted", "", candidates.rows, "PostgresNoFailoverCandidate"};
   if (IsPromotionOverdue(cluster))
-    return {Grade::kUnknown, "It is unknown which member can take over", "No member has been promoted yet.",
+    return {Grade::kUnknown, "It is unknown which member can be promoted", "No member has been promoted yet.",
             candidates.rows, ""};
 
   const Tri commits = OutlookForCommits(cluster, *best).continues;
@@ -212,7 +212,7 @@ ReportCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
     const std::string failover = best->label + " is promoted automatically. " + loss;
     return {grade, "It would survive the next failure", "", {{"If " + leader + " fails", failover}}, ""};
   }
-  std::string title = best->label + " can take over";
+  std::string title = best->label + " can be promoted";
   if (commits.IsNo()) title += ", but commits would then hang";
   if (commits.IsUnknown()) title += ", but it is unknown whether commits would succeed";
   return {grade, title, "", {{"Data", loss}}, ""};

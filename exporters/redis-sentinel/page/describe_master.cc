@@ -54,12 +54,12 @@ void AddMasterError(const WatchedNodes& nodes, ReportCard& card) {
   const NodeLook& poll = *master->second.last;
   const std::string& error = master->second.refusal.unfamiliar_error();
   if (!poll.info)
-    card.rows.emplace_back("Seen", std::string(poll.status.message()) + ".");
+    card.rows.emplace_back("Last poll", std::string(poll.status.message()) + ".");
   else if (!poll.info->unclear.empty())
     card.rows.emplace_back(
-        "Seen", "The INFO field " + std::string(poll.info->unclear) + " is missing or has an unknown value.");
+        "Last poll", "The INFO field " + std::string(poll.info->unclear) + " is missing or has an unknown value.");
   else if (!error.empty())
-    card.rows.emplace_back("Seen", "The count of " + error + " errors is rising.");
+    card.rows.emplace_back("Last poll", "The count of " + error + " errors is rising.");
 }
 
 // `causes` does not include `obstacle`, the reason why no failover is possible.
@@ -208,7 +208,7 @@ ReportCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forecas
                 {{unfit->who, Capitalised(std::string(unfit->cause->is)) + "."}},
                 std::string(unfit->cause->runbook)};
   if (set.headline.up == false)
-    return {Grade::kGood, "A replica can take over", "", {{"Failover", "The Sentinels can promote a replica."}}, ""};
+    return {Grade::kGood, "A replica can be promoted", "", {{"Failover", "The Sentinels can promote a replica."}}, ""};
   ReportCard card = NextFailure(forecasts, set.nodes.announced, "the master", ExpectedLoss);
   const bool has_spare = quorum->reachable > quorum->needed;
   card.rows.emplace_back("If a Sentinel fails",
@@ -278,8 +278,10 @@ std::vector<Story> EventsOf(const SetSnapshot& set) {
 
 Report DescribeMaster(const SetSnapshot& set, const std::string& sentinel_errors) {
   std::vector<Forecast> forecasts = ForecastsOf(set);
-  ReportTable table{
-      set.options.standalone() ? "Nodes" : "Nodes and Sentinels", {"Name", "State", "Lag", "Could take over"}, {}, ""};
+  ReportTable table{set.options.standalone() ? "Nodes" : "Nodes and Sentinels",
+                    {"Name", "State", "Lag", "Failover candidate"},
+                    {},
+                    ""};
   for (auto& name : set.node_names) table.rows.push_back(RowOf(set, name));
   if (const auto& quorum = set.quorum) {
     const int known = std::max(quorum->known, quorum->reachable);

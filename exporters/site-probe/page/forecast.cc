@@ -175,8 +175,8 @@ class SiteChecklist {
                            "Remove that address from the record, and from the key addresses if its site has others.");
     if (!gone_.Has(site.name) && site.has_provider_url)
       return list_.Unknown(kName, "The provider's check of " + site.name + " may still pass without this machine.",
-                           "If this machine serves provider_url, ask about the site. Otherwise let the DNS provider "
-                           "check the public URL, and remove provider_url.");
+                           "If this machine serves provider_url, see the forecast for its site. Otherwise let the "
+                           "DNS provider check the public URL, and remove provider_url.");
     if (site.up.IsYes() && site.provider_check().up.IsNo() && site.name == snapshot_.record_site)
       return list_.Unknown(kName, "Site " + site.name + " fails the provider's check, and is still in DNS.",
                            "Set provider_url to the URL that the DNS provider checks.");

@@ -95,7 +95,7 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, const Now& now) 
 Report SitesReport(const SitesSnapshot& snapshot) {
   Report report{HeadlineCard(snapshot),
                 {},
-                {{"Sites", {"Site", "State", "Serves clients", "Could take over"}, {}, ""}},
+                {{"Sites", {"Site", "State", "Serves clients", "Failover candidate"}, {}, ""}},
                 {snapshot.all_clients.Day("All clients", snapshot.now)},
                 NewestFirst(Events(snapshot))};
   for (auto& site : snapshot.sites) {

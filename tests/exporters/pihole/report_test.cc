@@ -31,7 +31,7 @@ struct Scene {
 
 TEST(PiholesReport, ReportsThatAllAreHealthy) {
   const Report well = Scene({}, ApiState::kOk).Seen();
-  EXPECT_EQ(well.now.title, "DNS works");
+  EXPECT_EQ(well.now.title, "DNS is up");
   EXPECT_EQ(well.now.lead, "a, b and c resolve and block.");
   EXPECT_EQ(RowOf(well.next, "If a fails"), "b and c still resolve and block.");
   EXPECT_EQ(well.strips[0].words, "no outage");
@@ -42,7 +42,7 @@ TEST(PiholesReport, ReportsWhyOneIsDown) {
   const Scene scene({{"uncached", kTimeout}}, ApiState::kOk);
   const Report ill = scene.Seen();
   EXPECT_EQ(ill.now.grade, Grade::kWarn);
-  EXPECT_EQ(ill.now.title, "DNS works, but a is not healthy");
+  EXPECT_EQ(ill.now.title, "DNS is up, but a is not healthy");
   EXPECT_EQ(RowOf(ill.now, "a").substr(0, 36), "Its upstream does not respond, for 3");
   EXPECT_EQ(ill.now.runbook, "PiholeUpstreamDead");
   EXPECT_EQ(ill.tables[0].rows[0][1].text, "Its upstream does not respond");
@@ -54,7 +54,7 @@ TEST(PiholesReport, GivesAdviceForEachCause) {
   Scene scene(Each(kTimeout), ApiState::kTimeout);
   for (double at : {15.2, 16.2, 17.2}) scene.Feed(Dns(at, "b", {{"uncached", kTimeout}}));
   const ReportCard now = scene.Seen().now;
-  EXPECT_EQ(now.title, "DNS works, but a and b are not healthy");
+  EXPECT_EQ(now.title, "DNS is up, but a and b are not healthy");
   EXPECT_EQ(now.lead, "Clients of a wait for a timeout on each query before they try another Pi-hole.");
   EXPECT_NE(RowOf(now, "Do now on a"), "");
   EXPECT_EQ(now.runbook, "PiholesDown") << "as the pager says";
@@ -99,7 +99,7 @@ TEST(PiholesReport, DistinguishesTheRemainingStates) {
   EXPECT_EQ(down.now.title, "DNS is down");
   EXPECT_EQ(down.next.title, "");
   EXPECT_EQ(Scene({{"blocked", kNotBlocked}}, ApiState::kOk, {"a"}).Seen().now.title,
-            "DNS works, but nothing is blocked");
+            "DNS is up, but nothing is blocked");
   EXPECT_EQ(Scene(Each(kTimeout), ApiState::kTimeout, {"a", "b"}).Seen().next.title,
             "It would not survive the next failure");
   EXPECT_EQ(StatusReport(Piholes(ThreePiholes()).Snapshot(NowAt(0))).now.grade, Grade::kUnknown);

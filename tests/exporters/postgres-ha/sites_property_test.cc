@@ -291,16 +291,16 @@ std::set<std::string> FaultsOf(const World& w) {
     const Headline line = site.set().postgres().Summary(now);
     if (line.split_brain) faults.insert("one leader is called two");
     if (writes && line.up == false) faults.insert("down, though clients write");
-    if (!writes && line.up != false) faults.insert("an outage is not told");
+    if (!writes && line.up != false) faults.insert("an outage is not reported");
     if (writes || line.up != false) continue;
     std::map<std::string, std::string> causes;
     for (auto& found : CausesOf(site.set().Snapshot(now))) causes.emplace(found.cause->name, Named(found.who));
-    if (automatic && causes.contains("only_by_hand")) faults.insert("somebody is told to promote, and Patroni does");
-    if (automatic && causes.contains("nobody_takes_over")) faults.insert("nobody takes over, and somebody does");
+    if (automatic && causes.contains("only_by_hand")) faults.insert("manual failover is advised, but Patroni promotes");
+    if (automatic && causes.contains("nobody_takes_over")) faults.insert("a failover is missed");
     if (!automatic && (causes.contains("about_to_take_over") || causes.contains("not_taken_over")))
-      faults.insert("somebody is said to take over, and nobody does");
+      faults.insert("automatic failover is announced, but does not happen");
     if (causes.contains("only_by_hand") && !site.IsToPromote(causes["only_by_hand"]))
-      faults.insert("somebody is told to promote " + causes["only_by_hand"]);
+      faults.insert("the advice is to promote the wrong member: " + causes["only_by_hand"]);
     const bool away_can = site.IsToPromote("a2") || site.IsToPromote("a3");
     if (w.truth == Truth::kHomeLost && w.build != Build::kOnePatroni && away_can && !causes.contains("only_by_hand"))
       faults.insert("nobody is told whom to promote");

@@ -517,8 +517,8 @@ std::string Contradiction(const DataSet& set, const Now& now) {
   const bool has_candidate = std::any_of(cluster.members.begin(), cluster.members.end(),
                                          [](auto& member) { return WouldBePromoted(member).IsYes(); });
   if (has({&cause::kNewSessionsFail}) && !has_candidate) return "a switchover is advised, and to nobody";
-  const bool names_candidate = next.ends_with("can take over") && !next.starts_with("No") && !next.starts_with("It"),
-             names_none = next == "No member can take over";
+  const bool names_candidate = next.ends_with("can be promoted") && !next.starts_with("No") && !next.starts_with("It"),
+             names_none = next == "No member can be promoted";
   if (names_candidate)
     if (auto* cause =
             has({&cause::kNotTakenOver, &cause::kManualOnly, &cause::kNoEligibleMember, &cause::kSuccessorUnknown}))

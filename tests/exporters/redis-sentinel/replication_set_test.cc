@@ -251,7 +251,7 @@ TEST(Recorded, NobodyToTakeOver) {
   EXPECT_EQ(r.service().failovers().size(), 0u);
   auto stories = EventsOfDeployment(r.deployment, {});
   EXPECT_TRUE(std::any_of(stories.begin(), stories.end(), [](const Story& story) {
-    return story.text == "mymaster: " + k1 + " was not failed over: no replica could take over";
+    return story.text == "mymaster: " + k1 + " was not failed over: no replica could be promoted";
   }));
 }
 

@@ -92,7 +92,7 @@ TEST(RedisReport, SaysThatThePasswordIsWrong) {
   });
   EXPECT_EQ(denied.now.grade, Grade::kUnknown);
   EXPECT_EQ(RowOf(denied.now, "Why"), k1 + ": it rejects the exporter's login or command.");
-  EXPECT_EQ(RowOf(denied.now, "Seen"), k1 + ": does not accept the password (WRONGPASS).");
+  EXPECT_EQ(RowOf(denied.now, "Last poll"), k1 + ": does not accept the password (WRONGPASS).");
   EXPECT_EQ(RowOf(denied.now, "Do now"), "Correct the exporter's user or password for Redis.");
   EXPECT_TRUE(denied.tables[0].rows[0][1].bad);
 }

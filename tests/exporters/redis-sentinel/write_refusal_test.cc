@@ -296,7 +296,7 @@ TEST(Writability, StatusPageNamesTheUnfamiliarError) {
   Course c;
   UpAfter(c, [](int t) { return Counts("FROZEN", t, 7); });
   const ReportCard card = DescribeDeployment(c.deployment(), NowAt(25)).at(0).now;
-  EXPECT_EQ(RowOf(card, "Seen"), "The count of FROZEN errors is rising.");
+  EXPECT_EQ(RowOf(card, "Last poll"), "The count of FROZEN errors is rising.");
 }
 
 }  // namespace write_refusal_test
