@@ -124,7 +124,8 @@ int CheckConfig(const Exporter& exporter, const std::string& file, bool connect)
   }
   Print(lines);
   const bool good = PrintReports(*groups) == 0 && fails == 0;
-  std::printf("%d of %d targets are ok", works, works + fails + not_polled);
+  const int total = works + fails + not_polled;
+  std::printf("%d of %d %s ok", works, total, total == 1 ? "target is" : "targets are");
   if (not_polled > 0) std::printf(", %d %s not polled", not_polled, not_polled == 1 ? "was" : "were");
   std::printf(": the configuration is %s\n", good ? "valid" : "valid, but see the problems above");
   return good ? 0 : 1;

@@ -35,6 +35,7 @@ constexpr char kStyle[] =
     "dl{margin-top:.4rem}\n"
     "dt,small,thead th{color:var(--dim)}\n"
     "small,thead th{font-size:.875rem;font-weight:400}\n"
+    "thead th{overflow-wrap:normal}\n"
     "small{display:inline-block}\n"
     "table{width:100%;margin-top:.3rem;border-collapse:collapse}\n"
     "td,th{padding:.3rem 1rem .3rem 0;border-bottom:1px solid var(--line);text-align:left;"

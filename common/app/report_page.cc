@@ -207,6 +207,7 @@ std::string ConnectionsHtml(const std::vector<TargetState>& targets, const Now& 
     }
   std::string summary = ok == known ? absl::StrFormat("All %d connections are ok", known)
                                     : absl::StrFormat("%d of %d connections are ok", ok, known);
+  if (known == 1) summary = ok == 1 ? "1 connection is ok" : "1 connection is failing";
   if (known < targets.size()) summary += absl::StrFormat(", %d not polled yet", targets.size() - known);
   const std::string head =
       "<table><thead><tr><th scope=col>Connection</th><th scope=col>To</th><th scope=col>State</th>"

@@ -214,7 +214,7 @@ std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& repo
     combined.worst = forecasts.front()->after;
     std::set<std::string> listed;  // Two exporters may watch one service.
     for (auto* forecast : forecasts) {
-      const std::string sentence = forecast->scope + ": " + forecast->why;
+      const std::string sentence = ScopeInWords(forecast->service, forecast->scope) + ": " + forecast->why;
       const bool affected = forecast->after != After::kWorks || forecast->seconds > 0;
       if (affected && listed.insert(sentence).second) combined.impacts.push_back(sentence);
       combined.seconds = std::max(combined.seconds, forecast->seconds);

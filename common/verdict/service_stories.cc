@@ -10,7 +10,7 @@
 namespace {
 
 std::string StoryOf(const OutageFact& f, const ServiceOptions& o) {
-  std::string text = o.scope + ": no " + o.essence + " for " +
+  std::string text = ScopeInWords(o.service, o.scope) + ": no " + o.essence + " for " +
                      InWords(f.low_seconds, f.mid_seconds, f.high_seconds);
   if (f.end_unknown) text += "; its end was not observed";
   else if (!f.high_seconds) text += "; its beginning was not observed";
@@ -23,8 +23,9 @@ std::string StoryOf(const OutageFact& f, const ServiceOptions& o) {
 
 std::string StoryOf(const FailoverFact& f, const ServiceOptions& o) {
   if (f.kind == "unseen")
-    return o.scope + ": changed from " + f.from + " to " + f.to + " while the exporter was not observing";
-  const std::string text = o.scope + ": " + f.kind + " from " + f.from + " to " + f.to;
+    return ScopeInWords(o.service, o.scope) + ": changed from " + f.from + " to " + f.to +
+           " while the exporter was not observing";
+  const std::string text = ScopeInWords(o.service, o.scope) + ": " + f.kind + " from " + f.from + " to " + f.to;
   return o.rpo_objective_seconds < 0 ? text : text + "; " + InWords(f.loss);
 }
 
@@ -68,7 +69,8 @@ ReportStrip Service::Day(const std::string& name, const Now& now) const {
 std::vector<Story> Service::Stories(const std::string& why) const {
   std::vector<Story> stories;
   if (watch_.open()) {
-    std::string text = options_.scope + ": no " + options_.essence + (why.empty() ? " since then" : ": " + why);
+    std::string text = ScopeInWords(options_.service, options_.scope) + ": no " + options_.essence +
+                       (why.empty() ? " (ongoing)" : ": " + why);
     // An exporter that is new finds it so.
     if (!watch_.open()->last_ok) text += "; its earlier state was not observed";
     stories.push_back({open_start_unix_seconds_, std::move(text), options_.outage_runbook});

@@ -29,3 +29,11 @@ std::string BytesInWords(double bytes);
 // writes was lost (1.76 s to 2.42 s), 12.6 kB", "up to 0.23 s of writes was lost", "at least 1.76 s of
 // writes was lost", "it is unknown what was lost".
 std::string InWords(const Loss& lost);
+
+// The name of a service at the start of a sentence. The scope "all" of the Pi-holes and of the sites gets the name
+// that sentinelctl and the dashboards use.
+inline std::string ScopeInWords(const std::string& service, const std::string& scope) {
+  if (scope == "all" && service == "dns") return "DNS";
+  if (scope == "all" && service == "site") return "Users";
+  return scope;
+}

@@ -1,5 +1,7 @@
 #include "exporters/site-probe/groups.h"
 
+#include <algorithm>
+
 #include "exporters/site-probe/eyes/check_eyes.h"
 #include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/eyes/path_eye.h"
@@ -65,7 +67,13 @@ std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
   const SitesOptions all = board->With([](const Sites& sites) { return sites.options(); });
   std::vector<Target> targets;
   for (auto& site : all.sites) AddSite(board, all, site, targets);
-  for (auto& check : all.checks) targets.push_back(CheckTarget(board, kNoSite, check, all.network));
+  for (auto& check : all.checks) {
+    Target target = CheckTarget(board, kNoSite, check, all.network);
+    // The placeholder for the site is only needed if a site's check already has this name.
+    const bool is_taken = std::ranges::any_of(targets, [&](const Target& other) { return other.name == check.name; });
+    if (!is_taken) target.name = check.name;
+    targets.push_back(std::move(target));
+  }
   for (auto& resolver : all.resolvers) {
     targets.push_back(MakeTarget("site_path", resolver.name, all.longest_path()));
     targets.back().Make<PathEye>(board, resolver.name, resolver.server, resolver.role == ResolverRole::kClients,

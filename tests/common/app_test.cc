@@ -83,7 +83,7 @@ TEST(App, SaysWhatAConfigurationWatchesAndWhatItAnswers) {
             "  It works\n3 of 3 targets are ok: the configuration is valid\n");
   EXPECT_EQ(refused.Await(), 1);
   EXPECT_EQ(refused.Out(),
-            "  test  a: wrong password\n  It works\n0 of 1 targets are ok: the configuration is valid, but see the problems above\n");
+            "  test  a: wrong password\n  It works\n0 of 1 target is ok: the configuration is valid, but see the problems above\n");
 }
 
 TEST(App, SaysWhatItDidNotAskAndWhatFollows) {
@@ -93,10 +93,10 @@ TEST(App, SaysWhatItDidNotAskAndWhatFollows) {
   Process idle(Words({"--check-config=connect", "--config.file=" + directory / "idle.yml"})),
       down(Words({"--check-config=connect", "--config.file=" + directory / "down.yml"}));
   EXPECT_EQ(idle.Await(), 0);
-  EXPECT_EQ(idle.Out(), "  test  a: not polled\n  It works\n0 of 1 targets are ok, 1 was not polled: the configuration is valid\n");
+  EXPECT_EQ(idle.Out(), "  test  a: not polled\n  It works\n0 of 1 target is ok, 1 was not polled: the configuration is valid\n");
   EXPECT_EQ(down.Await(), 1);
   EXPECT_EQ(down.Out(),
-            "  test  a: ok\n  It works\n1 of 1 targets are ok: the configuration is valid, but see the problems above\n");
+            "  test  a: ok\n  It works\n1 of 1 target is ok: the configuration is valid, but see the problems above\n");
 }
 
 TEST(App, ReadsVariablesIfThereIsNoFile) {

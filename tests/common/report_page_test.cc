@@ -148,7 +148,7 @@ TEST(ReportPage, CollapsesConnectionsWithTheFailingOnesFirst) {
   EXPECT_TRUE(Has(page, "<summary>1 of 2 connections are ok</summary>"));
   EXPECT_TRUE(
       Has(Page({}, {.targets = {{"place", "a", true, true, false, "", 1}, {"report", "a", false, false, false, ""}}}),
-          "<summary>All 1 connections are ok, 1 not polled yet</summary>"));
+          "<summary>1 connection is ok, 1 not polled yet</summary>"));
   EXPECT_TRUE(Has(page, "<td class=bad>refused</td><td data-k=\"Last success\">never</td>"));
   EXPECT_LT(page.find("refused"), page.find("03:04:00"));
 }

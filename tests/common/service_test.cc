@@ -278,11 +278,11 @@ TEST(Service, TellsItsStories) {
   EXPECT_EQ(service.Summary(NowAt(3)).up, false);
   EXPECT_TRUE(service.Summary(NowAt(3)).split_brain);
   EXPECT_EQ(service.Summary(NowAt(3)).down_unix_seconds, service.Stories()[0].unix_seconds);
-  EXPECT_EQ(service.Stories()[0].text, "main: no leader since then");
+  EXPECT_EQ(service.Stories()[0].text, "main: no leader (ongoing)");
   EXPECT_EQ(service.Stories("its disk is full")[0].text, "main: no leader: its disk is full");
   Service found_so(options);
   Attempted(found_so, {Fail(2, 3)});
-  EXPECT_EQ(found_so.Stories()[0].text, "main: no leader since then; its earlier state was not observed");
+  EXPECT_EQ(found_so.Stories()[0].text, "main: no leader (ongoing); its earlier state was not observed");
   EXPECT_EQ(service.Day("main", NowAt(70)).words, "down now, 1 min 8 s");
   Attempted(service, {Fail(4, 5), Ok(6, 7)});
   EXPECT_EQ(service.Summary(NowAt(7)).down_unix_seconds, 0);

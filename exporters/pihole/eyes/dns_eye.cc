@@ -145,14 +145,14 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   if (look.probes.size() > 1) JudgeRefusals(probes_, look.probes);
   if (OutcomeOfLook(probes_, look.probes) == PollOutcome::kRejectsExporter) {
     look.status = absl::PermissionDeniedError(
-        eye_ + ": refuses the exporter's queries: this address is not allowed, or has exceeded dns.rateLimit");
+        "it refuses the exporter's queries: this address is not allowed, or has exceeded dns.rateLimit");
   } else {
     JudgeSameAddress(asked, deadline, now, look);
     AskForOthers(asked, deadline, now, look);
     JudgeListed(asked, deadline, now, look);
   }
   if (const PiholeCause* cause = look.status.ok() ? CauseOf(probes_, look.probes) : nullptr)
-    look.status = absl::FailedPreconditionError(eye_ + ": " + std::string(cause->is));
+    look.status = absl::FailedPreconditionError(std::string(cause->is));
   if (as_before) look.status = status_;
   else status_ = look.status;
   pace_.Looked(look, counters, now);
