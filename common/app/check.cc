@@ -34,6 +34,17 @@ bool HasResultSince(double unix_seconds, const TargetState& target) {
   return !target.known || !target.tried || target.last_success_unix_seconds >= unix_seconds;
 }
 
+// Waits for targets whose first call only scheduled their first poll, such as the checks of site-probe-exporter.
+void AwaitFirstResults(const Scraper& scraper) {
+  const auto is_pending = [](const TargetState& target) { return !target.known && target.tried; };
+  const Deadline deadline = Deadline::In(kStepTimeout);
+  while (!deadline.Over()) {
+    const std::vector<TargetState> states = scraper.States();
+    if (std::none_of(states.begin(), states.end(), is_pending)) return;
+    Deadline::In(kRecheckInterval).Sleep();
+  }
+}
+
 // Polls all targets, including those that the first polls discover, and returns their states.
 std::vector<TargetState> PollAll(std::vector<Group>& groups) {
   // These are never destroyed, because a target may be stuck in a system call when the program ends.
@@ -58,6 +69,7 @@ std::vector<TargetState> PollAll(std::vector<Group>& groups) {
   const double started = Now::Read().unix_seconds;
   for (const Group& group : groups) scraper->Poke(group.name);
   scraper->Scrape(Deadline::In(kStepTimeout), Format::kText);
+  AwaitFirstResults(*scraper);
   auto states = scraper->States();
   for (const Deadline late = Deadline::In(1s); !late.Over(); states = scraper->States()) {
     if (std::all_of(states.begin(), states.end(), [&](auto& target) { return HasResultSince(started, target); })) break;
