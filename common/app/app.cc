@@ -29,8 +29,8 @@ std::string WithoutFile(const Exporter& exporter) {
 
 // What --help says after the flags.
 std::string Variables(const Exporter& exporter) {
-  const std::string required = exporter.second_variable_suffices ? "One of the first two" : "The first one";
-  std::string text = exporter.variables.empty() ? "" : "\nWithout --config.file, the exporter reads these variables. " + required + " is required:\n";
+  const std::string required = exporter.second_variable_suffices ? "one of the first two" : "the first one";
+  std::string text = exporter.variables.empty() ? "" : "\nWithout --config.file, the exporter reads these variables if " + required + " is set:\n";
   std::size_t width = 0;
   for (auto& [name, meaning] : exporter.variables) width = std::max(width, name.size());
   for (auto& [name, meaning] : exporter.variables)

@@ -174,8 +174,9 @@ void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProx
       item.Warn("name", "this anchor bypasses the proxy: if the proxy hangs, all sites will be reported as down");
     item.Once(names, "name", all.anchors.back().name, "anchor");
     const std::string host = HostOf(all.anchors.back());
+    const char* key = item.Has("tcp") ? "tcp" : item.Has("ping") ? "ping" : item.Has("dns") ? "dns" : "url";
     if (const std::string site = SiteAt(host, all.Addresses()); !site.empty())
-      item.Error("name", host + " belongs to site '" + site + "': an anchor must respond while that site is down");
+      item.Error(key, host + " belongs to site '" + site + "': an anchor must respond while that site is down");
   }
   if (all.anchors.empty() && !all.sites.empty())
     fields.Warn("", "no anchor is configured: if the network of this host fails, all sites will be reported as down");

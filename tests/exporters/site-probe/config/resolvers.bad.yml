@@ -3,7 +3,7 @@
 # resolvers.bad.yml:11:40: role: not clients, authoritative or other: 'client'
 # resolvers.bad.yml:12:5: key 'address' is missing
 # resolvers.bad.yml:13:45: name: anchor 'a' is given twice
-# resolvers.bad.yml:13:72: name: 10.0.0.1 belongs to site 'one': an anchor must respond while that site is down
+# resolvers.bad.yml:13:81: ping: 10.0.0.1 belongs to site 'one': an anchor must respond while that site is down
 public: {url: "https://shop.example/ready"}
 sites: [{name: one, addresses: 10.0.0.1}]
 resolvers:
