@@ -178,6 +178,11 @@ std::string LossSentence(const ClusterSnapshot& cluster, const MemberSnapshot& p
   return Capitalised(InWords(LossIfPromoted(cluster, promoted), cluster.now)) + ".";
 }
 
+// The runbook explains how to restore a standby, so it does not apply to a single server.
+std::string NoCandidateRunbook(const ClusterSnapshot& cluster) {
+  return cluster.members.size() > 1 ? "PostgresNoFailoverCandidate" : "";
+}
+
 ReportCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
   const std::string& leader = cluster.leader()->label;
   ReportCard card = NextFailure(forecasts, leader, leader, [&](const Forecast& forecast) {
@@ -188,7 +193,7 @@ ReportCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<For
   const Candidates candidates = CandidatesOf(cluster);
   if (candidates.first != nullptr) return card;
   card.rows.insert(card.rows.end(), candidates.rows.begin(), candidates.rows.end());
-  if (!candidates.unknown) card.runbook = "PostgresNoFailoverCandidate";
+  if (!candidates.unknown) card.runbook = NoCandidateRunbook(cluster);
   return card;
 }
 
@@ -199,7 +204,7 @@ ReportCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
   if (best == nullptr && candidates.unknown)
     return {Grade::kWarn, "It is unknown whether it would survive the next failure", "", {}, ""};
   if (best == nullptr)
-    return {Grade::kWarn, "No member can be promoted", "", candidates.rows, "PostgresNoFailoverCandidate"};
+    return {Grade::kWarn, "No member can be promoted", "", candidates.rows, NoCandidateRunbook(cluster)};
   if (IsPromotionOverdue(cluster))
     return {Grade::kUnknown, "It is unknown which member can be promoted", "No member has been promoted yet.",
             candidates.rows, ""};
