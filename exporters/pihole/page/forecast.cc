@@ -51,6 +51,7 @@ struct UpstreamOutlook {
   Tri kept;
   std::string evidence;
   std::string remedy = {};
+  std::optional<Instant> polled = {};  // Of the upstream that decides, if the exporter polls it.
 };
 
 // Fills in the checklist for one failure.
@@ -97,7 +98,7 @@ class DnsChecklist {
       return list.Unknown("upstream_remains", best_outlook.evidence,
                           "Fix the other Pi-holes that the status page lists.");
     if (best_outlook.kept.IsNo()) return list.Failed("upstream_remains", best_outlook.evidence, best->polled);
-    list.Met("upstream_remains", best_outlook.evidence, best->polled);
+    list.Met("upstream_remains", best_outlook.evidence, best_outlook.polled ? best_outlook.polled : best->polled);
     CheckLocalRecords(*best, list);
     list.ExpectNoFailover(Joined(survivors) +
                           (survivors.size() == 1 ? " still resolves and blocks." : " still resolve and block."));
@@ -138,8 +139,10 @@ class DnsChecklist {
       all_kept = Both(all_kept, kept);
       any_kept = Either(any_kept, kept);
       loses_unlisted = loses_unlisted || (!kept.IsYes() && !upstream.configured);
-      const bool responds = upstream.responds || PiholeAt(upstream, pihole, snapshot_) != nullptr;
+      const bool responds = upstream.responds.IsYes() || PiholeAt(upstream, pihole, snapshot_) != nullptr;
       if (kept.IsYes() && upstream.configured && upstream.in_use && responds) verified = &upstream;
+      // The counters may be a minute old.
+      if (kept.IsYes() && upstream.responds.IsNo()) continue;
       long long& busiest = kept.IsYes() ? busiest_kept : busiest_lost;
       if (upstream.configured) busiest = std::max(busiest, upstream.recent_queries);
     }
@@ -152,16 +155,17 @@ class DnsChecklist {
     if (loses_unlisted)
       return {Tri(), name + " would lose an upstream that may be its only one for a local domain.",
               "List its upstreams for public names under its key upstreams. Give it its own records for local names."};
+    if (verified != nullptr)
+      return {true, name + " keeps " + UpstreamPart(*verified) + ", which resolves names.", "", verified->polled};
     // A dead upstream receives only the queries that go to all of them, so the busiest one works.
     if (busiest_kept > busiest_lost) return {true, name + " keeps the upstream that handles most of its queries."};
-    if (verified != nullptr) return {true, name + " keeps " + UpstreamPart(*verified) + ", which resolves names."};
     return {Tri(), "No remaining upstream of " + name + " is both in use and responding to the exporter.",
             "Let the exporter query them, or put one of them first and set strict-order."};
   }
 
   Tri Remains(const UpstreamUse& upstream, const PiholeSnapshot& user) {
     if (const PiholeSnapshot* other = PiholeAt(upstream, user, snapshot_))
-      return gone_.Has(other->name) ? Tri(false) : OutlookOf(*other).kept;
+      return gone_.Has(other->name) ? Tri(false) : Both(other->resolves, OutlookOf(*other).kept);
     if (gone_.Has(UpstreamPart(upstream))) return false;
     // A lost Pi-hole that is configured by name may have the address of this upstream.
     const bool lost_by_name = std::any_of(snapshot_.piholes.begin(), snapshot_.piholes.end(), [&](auto& pihole) {

@@ -34,7 +34,8 @@ void UpstreamTraffic::Observe(const std::vector<UpstreamCounters>& counters, Ins
 }
 
 void UpstreamTraffic::Observe(const DnsServer& upstream, bool resolves, Instant end, Duration interval) {
-  resolves_[CounterName(upstream)].See(resolves, end, HoldsFor(interval));
+  const std::string name = CounterName(upstream);
+  if (resolves || resolves_.contains(name)) resolves_[name].See(resolves, end, HoldsFor(interval));
 }
 
 std::vector<UpstreamUse> UpstreamTraffic::Upstreams(const std::vector<DnsServer>& configured, Instant now) const {
@@ -53,7 +54,9 @@ std::vector<UpstreamUse> UpstreamTraffic::Upstreams(const std::vector<DnsServer>
     found->configured = true;
     const auto polled = resolves_.find(CounterName(server));
     const bool* resolves = polled == resolves_.end() ? nullptr : polled->second.At(now);
-    found->responds = resolves != nullptr && *resolves;
+    if (resolves == nullptr) continue;
+    found->responds = *resolves;
+    found->polled = polled->second.end();
   }
   return upstreams;
 }

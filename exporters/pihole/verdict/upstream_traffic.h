@@ -6,6 +6,7 @@
 
 #include "common/dns/server.h"
 #include "common/verdict/seen.h"
+#include "common/verdict/tri.h"
 #include "exporters/pihole/chaos.h"
 
 struct UpstreamUse {
@@ -14,7 +15,9 @@ struct UpstreamUse {
   long long recent_queries = 0;  // The queries without an error between the last two polls.
   bool configured = false;       // The key `upstreams` lists it, so it resolves public names.
   bool in_use = false;           // The Pi-hole has recently sent it a query.
-  bool responds = false;         // It resolves public names for the exporter.
+  // Whether it resolves public names for the exporter. Unknown if it never has, because a firewall may be the reason.
+  Tri responds = {};
+  std::optional<Instant> polled = {};  // By the exporter, if the result is known.
 };
 
 // Which upstreams a Pi-hole uses and how they fare, from the differences of its CHAOS counters.

@@ -18,13 +18,14 @@ struct Network {
   double age_seconds = 1;
   std::map<std::string, std::vector<std::string>> records = {};  // As the API of each Pi-hole reports them.
   std::vector<UpstreamLook> upstream_polls_of_b = {};
+  Outcomes outcomes_of_a = {};
 
   // The outcome, and the first precondition that is not met: "down upstream_remains".
   std::string Without(const std::string& gone) const {
     Fields fields = Fields::FromText("c.yml", "piholes: [{name: a, " + keys_of_a + "}, {name: b, " + keys_of_b + "}]");
     Piholes piholes(ReadPiholes(fields).value());
     for (int minute : {0, 1}) {
-      piholes.Step(Poll(minute, "a", a, {}), NowAt(60 * minute + 0.1));
+      piholes.Step(Poll(minute, "a", a, outcomes_of_a), NowAt(60 * minute + 0.1));
       piholes.Step(Poll(minute, "b", b, outcomes_of_b), NowAt(60 * minute + 0.1));
     }
     for (auto& poll : upstream_polls_of_b) piholes.Step({{"upstream", At(60.2), At(60.3)}, "b", poll}, NowAt(60.3));
@@ -97,6 +98,23 @@ TEST(PiholeForecast, ASpareUpstreamCountsIfItIsInUseAndResolves) {
   EXPECT_EQ(network.Without("10.0.0.2"), "works");
   network.b["9.9.9.9#53"] = 0;  // With strict-order, every query would first wait for the lost upstream.
   EXPECT_EQ(network.Without("10.0.0.2"), "unknown upstream_remains");
+}
+
+TEST(PiholeForecast, ThePreferredUpstreamDoesNotCountOnceItHasStoppedResponding) {
+  Network network{.keys_of_b = "dns: 10.0.0.3, upstreams: [10.0.0.8, 10.0.0.9]"};
+  network.a = {{"10.0.0.9#53", 9}};
+  network.b = {{"10.0.0.8#53", 9}, {"10.0.0.9#53", 2}};
+  network.upstream_polls_of_b = {{{"10.0.0.8", 53}, false}};  // It may never have admitted the exporter.
+  EXPECT_EQ(network.Without("10.0.0.9"), "works");
+  network.upstream_polls_of_b = {{{"10.0.0.8", 53}, true}, {{"10.0.0.8", 53}, false}};
+  EXPECT_EQ(network.Without("10.0.0.9"), "unknown upstream_remains");
+}
+
+TEST(PiholeForecast, APiholeThatIsDownIsNoSpareUpstream) {
+  Network network{.keys_of_b = "dns: 10.0.0.3, upstreams: [10.0.0.9, 10.0.0.2]"};
+  network.b = {{"10.0.0.9#53", 9}, {"10.0.0.2#53", 2}};
+  network.outcomes_of_a = Each(ProbeOutcome::kTimeout);
+  EXPECT_EQ(network.Without("10.0.0.9"), "down upstream_remains");
 }
 
 TEST(PiholeForecast, AnUnlistedUpstreamMayServeALocalDomain) {

@@ -80,7 +80,7 @@ TEST(PiholeRealResolvers, AnUpstreamRespondsOnlyIfItResolvesPublicNames) {
     UpstreamEye eye(board, "a", upstream, options.probes, options.intervals.dns);
     EXPECT_TRUE(eye.Look(Deadline::In(std::chrono::seconds(30))).status.ok());
     const PiholesSnapshot snapshot = board->With([](const Piholes& piholes) { return piholes.Snapshot(Now::Read()); });
-    EXPECT_EQ(snapshot.piholes.at(0).upstreams.at(0).responds, resolves);
+    EXPECT_EQ(snapshot.piholes.at(0).upstreams.at(0).responds.IsYes(), resolves);
   }
 }
 
