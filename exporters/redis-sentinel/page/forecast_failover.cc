@@ -201,9 +201,9 @@ std::optional<double> SnapshotAgeSeconds(const Scenario& scenario, const std::st
   // Both times are from the node's own clock.
   const double age = std::floor(static_cast<double>(*master.server_time_microseconds) / 1e6) -
                      static_cast<double>(*master.rdb_last_save_unix);
-  const std::optional<Instant>& master_since = scenario.set.nodes.all.at(name).master_since;
-  const bool saved_as_master = master_since && age + 1 < Seconds(scenario.Polled(name) - *master_since);
-  return scenario.SettingsOf(name).loads_diskless != true || saved_as_master ? std::optional(age) : std::nullopt;
+  const WatchedNode& node = scenario.set.nodes.all.at(name);
+  const bool saved_as_master = node.master_since && age + 1 < Seconds(scenario.Polled(name) - *node.master_since);
+  return !node.was_diskless || saved_as_master ? std::optional(age) : std::nullopt;
 }
 
 // A master that returns within down-after keeps its role, and the replicas copy whatever it loaded from disk. Returns
@@ -225,6 +225,12 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
     return {};
   }
   if (promised == "none") return met("The data is declared to be a cache, so the master may restart empty.", 0);
+  // The first rewrite creates the file, after a full copy or after the setting was switched on.
+  if (master.aof_enabled == true && (master.aof_rewriting == true || master.aof_rewrite_ok == false)) {
+    list.Unknown(kQuickReboot, "The append-only file of " + name + " is being rewritten, or its last rewrite failed.",
+                 "Wait for the rewrite to end. After a failure, read its log and run BGREWRITEAOF.");
+    return {};
+  }
   if (master.aof_enabled == true && settings.syncs_aof == true)
     return met("The master would reload its append-only file.", kSyncedAofLossSeconds);
   if (master.aof_enabled == true)
@@ -242,8 +248,7 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
     list.Unknown(kQuickReboot, name + " has no append-only file, so a restart may empty it and its replicas.",
                  "Set persistence to rdb or none, or grant the exporter +config|get and set read_settings: true.");
   } else if (const std::optional<double> age = SnapshotAgeSeconds(scenario, name); !age) {
-    list.Unknown(kQuickReboot, "The age of the snapshot on " + name + " is unknown.",
-                 "Run BGSAVE on it, or set appendonly yes or repl-diskless-load disabled.");
+    list.Unknown(kQuickReboot, "The age of the snapshot on " + name + " is unknown.", "Run BGSAVE on it.");
   } else {
     const double loss = master.unsaved_changes == 0 ? 0 : std::max(1.0, *age);
     return met("The master would reload its snapshot. A crash costs the last " + RoundedInWords(loss) +

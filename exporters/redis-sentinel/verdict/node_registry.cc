@@ -108,7 +108,11 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   node.refused.reset();
   node.silence.reset();
   node.clients = info.connected_clients.value_or(0);
-  if (HasRestarted(node, info)) node.settings.Forget();
+  if (HasRestarted(node, info)) {
+    node.settings.Forget();
+    node.was_diskless = false;
+  }
+  if (look.settings && look.settings->loads_diskless == true) node.was_diskless = true;
   if (look.settings) node.settings.See(*look.settings, e.end, kSettingsInterval + stale_after_);
   // The Sentinels will report the new run ID as well.
   if (HasRestarted(node, info) && !IsLoopback(look.node)) node.reported_run_id = info.run_id;

@@ -46,6 +46,7 @@ struct WatchedNode {
   std::optional<Instant> slow;              // it took long to answer, or did not, last
   Lineage lineage;
   Seen<NodeSettings> settings;
+  bool was_diskless = false;                // This process may have loaded a full copy without saving it.
   WriteMarks marks;                         // of the last looks that found it a master
   std::optional<Instant> master_since;      // end of the first look in a row that found it one
   std::optional<Silence> silence;           // it has not answered since

@@ -241,6 +241,16 @@ TEST(RedisForecast, AfterADisklessLoadOnlyANewerSnapshotCounts) {
   EXPECT_EQ(hosts.Answer(k1), "yes");
 }
 
+TEST(RedisForecast, AnAppendOnlyFileCountsOnlyAfterItsRewrite) {
+  Hosts hosts;
+  hosts.info[k1].aof_rewriting = true;
+  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
+  hosts.info[k1].aof_rewriting = hosts.info[k1].aof_rewrite_ok = false;
+  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
+  hosts.info[k1].aof_rewrite_ok = true;
+  EXPECT_EQ(hosts.Answer(k1), "yes");
+}
+
 TEST(RedisForecast, QuickRebootNeedsPersistence) {
   Hosts hosts;
   hosts.UseSnapshots(20, 5);
