@@ -102,13 +102,10 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
     std::map<std::string, std::string> master_of_node;
     for (auto& seed : o.sentinels)
       if (const std::string name = ToText({seed.host, seed.port}); d.sentinels().contains(name)) sentinels.insert(name);
-    if (o.standalone()) {
-      for (auto& name : d.nodes()) master_of_node.emplace(name, d.MasterOf(name));
-    } else {
-      for (auto& server : d.discovered().all())
-        if (server.group.empty()) sentinels.insert(server.name);
-        else if (d.sets().contains(server.group)) master_of_node.emplace(server.name, server.group);
-    }
+    for (auto& server : o.servers) master_of_node.emplace(ToText(server), d.MasterOf(ToText(server)));
+    for (auto& server : d.discovered().all())
+      if (server.group.empty()) sentinels.insert(server.name);
+      else if (d.sets().contains(server.group)) master_of_node.emplace(server.name, server.group);
     for (auto& name : sentinels)
       if (auto connection = ToSentinel(o, name); connection.ok()) add(ServerType::kSentinel, name, "", *connection);
     if (!o.redis_nodes) return;

@@ -64,7 +64,8 @@ PostgresProber::Polled PostgresProber::ReadPolls() const {
   return board_->With([&](const DataSet& data_set) -> Polled {
     const Members& members = data_set.members().all();
     const auto found = members.find(member_);
-    if (found == members.end() || !found->second.sql) return {};
+    if (found == members.end()) return {.is_member = false};
+    if (!found->second.sql) return {};
     const Member& member = found->second;
     const SqlLook& poll = *member.sql;
     Polled polled{absl::OkStatus(), poll.version, member.server.start_unix_seconds};
@@ -164,8 +165,8 @@ absl::Status PostgresProber::AddResults(const Results& results, const Deadline& 
 
 absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Instant begin = Clock::now();
-  const Deadline limit = deadline.AtMost(kLongestProbe);
   const Polled polled = ReadPolls();
+  const Deadline limit = deadline.AtMost(polled.is_member ? kLongestProbe : kSilenceUntilDown);
   const auto results = polled.status.ok() ? QueryPolledServer(polled, limit) : polled.status;
   const absl::Status status = results.ok() ? AddResults(*results, limit, out) : results.status();
 

@@ -22,9 +22,10 @@ class PostgresProber : public Prober {
  private:
   // What the polls know about the server.
   struct Polled {
-    absl::Status status;  // An error if they find it down.
+    absl::Status status = {};  // An error if they find it down.
     int version = 0;
     double start_unix_seconds = 0;
+    bool is_member = true;  // A server that only the state file names is not polled.
   };
   // The results of the first round trip.
   struct Results {

@@ -19,6 +19,13 @@ void DataSet::Configure(DataSetOptions options) {
   availability_.Configure(options);
   routes_.Configure(options);
   for (auto& removed : members_.Configure(std::move(options))) history_.Forget(removed);
+  UpdateDiscovered();
+}
+
+void DataSet::UpdateDiscovered() {
+  Instant last_poll;
+  for (auto& [id, member] : members_.all()) last_poll = std::max(last_poll, member.poll.last.end);
+  discovered_.Set(members_.Discovered(history_.leader(), last_poll));
 }
 
 void DataSet::Step(Evidence evidence, const Now& now) {
@@ -46,7 +53,10 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* store = std::get_if<StoreLook>(&e.seen)) etcd_.Step(*store, e.end);
   if (auto* dcs = std::get_if<DcsLook>(&e.seen)) history_.ObserveLock(site, *dcs, e.end, availability_.service());
   history_.Expire(e.end);
-  for (auto& removed : members_.Expire(e.end)) history_.Forget(removed);
+  for (auto& removed : members_.Expire(e.end)) {
+    history_.Forget(removed);
+    UpdateDiscovered();
+  }
   discovered_.Expire(e.end);
   pace_ = e.end < fast_until_ ? Pace::kFast : Pace::kCalm;
 }
@@ -91,7 +101,7 @@ void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now
   for (auto& [site, part] : by_site) patroni_.Step(site == e.member.site ? e.member : MemberId{site, ""}, part, e.end);
   for (auto& [from, to] : members_.ObservePatroni(e.member.site, by_site, time)) history_.Rename(from, to);
   availability_.ObservePatroni(members_, time, now);
-  discovered_.Set(members_.Discovered(history_.leader(), e.end));
+  UpdateDiscovered();
 }
 
 void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now) {

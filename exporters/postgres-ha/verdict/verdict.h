@@ -57,6 +57,7 @@ class DataSet {
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
   void PollFaster(Instant from);
+  void UpdateDiscovered();
   const SiteOptions& LeadingSite() const;  // The site of the last leader, or else the first one.
   std::vector<const Service*> services() const;
 

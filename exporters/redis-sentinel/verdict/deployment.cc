@@ -56,6 +56,7 @@ void Deployment::Step(const RedisEvidence& e, const Now& now) {
   if (options_.standalone()) {
     answered_ = std::max(answered_, e.end);
     Refresh();
+    UpdateDiscoveredReplicas();
   }
   if (auto* write = std::get_if<WriteLook>(&e.seen))
     if (auto set = sets_.find(write->master_name); set != sets_.end())
@@ -106,7 +107,17 @@ void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const No
   const int targets_before = targets_revision_;
   Refresh();
   const bool due = targets_revision_ != targets_before || e.end - discovered_at_ >= kDiscoveryInterval;
-  if (due && !look.views.empty()) UpdateDiscovered(now);
+  if (due && (look.status.ok() || !look.views.empty())) UpdateDiscovered(now);
+}
+
+// Without Sentinel, nothing lists a server that is down. Those from the state file therefore stay until they expire.
+void Deployment::UpdateDiscoveredReplicas() {
+  std::set<DiscoveredServers::Server> servers;
+  for (auto& node : nodes_) {
+    auto is_node = [&](const HostPort& configured) { return ToText(configured) == node; };
+    if (std::ranges::none_of(options_.servers, is_node)) servers.insert({MasterOf(node), node, node});
+  }
+  discovered_.Set(std::move(servers));
 }
 
 // A Sentinel also lists the servers that are down, so what it reports supersedes the state file.

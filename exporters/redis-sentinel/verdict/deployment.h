@@ -56,6 +56,7 @@ class Deployment {
   void Recognise(const SentinelLook& look);
   void Refresh();  // nodes_ and sentinels_
   void UpdateDiscovered(const Now& now);
+  void UpdateDiscoveredReplicas();
 
   DeploymentOptions options_;
   std::map<std::string, ReplicationSet> sets_;

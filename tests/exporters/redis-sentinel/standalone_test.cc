@@ -146,4 +146,13 @@ TEST(Standalone, NodeInTheListOfSentinelsIsExplained) {
   EXPECT_THAT(std::string(TakeSentinelAnswers(results, {}).status().message()), HasSubstr("use the key 'servers'"));
 }
 
+TEST(Standalone, AReplicaThatIsDownRemainsATargetAfterARestart) {
+  Servers before({k1});
+  before.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  Servers after({k1});
+  ASSERT_TRUE(after.deployment.Restore(before.deployment.Save(NowAt(before.now)), NowAt(0)).ok());
+  after.Run({{k1, MasterInfo()}});
+  EXPECT_THAT(after.deployment.discovered().all(), ElementsAre(DiscoveredServers::Server{"mymaster", k2, k2}));
+}
+
 }  // namespace standalone_test
