@@ -12,3 +12,7 @@ struct HttpProxy {
   Secret password = {};   // Read for each request.
   bool operator==(const HttpProxy&) const = default;
 };
+
+// The names of the proxy variables that are set, for a notice: other programs obey them, and these do not. Their values
+// may hold passwords.
+std::string UnusedProxyVariables();

@@ -16,6 +16,7 @@
 #include "common/app/running.h"
 #include "common/app/self.h"
 #include "common/app/web_guard.h"
+#include "common/http_proxy.h"
 #include "common/log.h"
 #include "common/strings.h"
 
@@ -109,14 +110,7 @@ std::string Use(const std::vector<Flag>& flags) {
   return SetUpLog(Value(flags, "log.level"), Value(flags, "log.format"));
 }
 
-// Other programs obey these variables, so an operator may expect that of the exporter. Their values may hold passwords.
-std::string UnusedProxyVariables() {
-  std::vector<std::string> names;
-  for (const char* name : {"http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"})
-    if (const char* value = std::getenv(name); value != nullptr && *value != '\0') names.emplace_back(name);
-  return Join(names, ", ");
-}
-constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: a proxy is used only if the configuration names it";
+constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: only site-probe-exporter uses a proxy, by its key proxy";
 
 // Runs until a signal; never returns, because other threads may still be at work.
 [[noreturn]] void Run(const Exporter& exporter, const std::vector<Flag>& flags) {

@@ -79,6 +79,13 @@ absl::Status WithTlsRemedy(const absl::Status& error, const HttpTrace& trace) {
   return error;
 }
 
+absl::Status WithProxyNotice(const absl::Status& error) {
+  const std::string variables = UnusedProxyVariables();
+  const bool is_unreachable = absl::IsUnavailable(error) || absl::IsDeadlineExceeded(error);
+  if (variables.empty() || !is_unreachable) return error;
+  return {error.code(), std::string(error.message()) + "; sentinelctl uses no proxy, and ignores " + variables};
+}
+
 // Prometheus explains an error in a JSON field.
 std::string ReasonIn(const std::string& body) {
   const auto json = Json::Parse(body);
@@ -111,7 +118,7 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
     const Access sent = AccessTo(target, *original, access);
     HttpClient client(HttpOptionsOf(sent));
     auto reply = client.Ask(WithHeaders(call, sent), deadline);
-    if (!reply.ok()) return WithTlsRemedy(reply.status(), client.trace());
+    if (!reply.ok()) return WithProxyNotice(WithTlsRemedy(reply.status(), client.trace()));
     if (reply->code / 100 == 2) return std::move(reply->body);
 
     const std::string& location = client.trace().location;
@@ -123,6 +130,9 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
     if (redirects == kMaxRedirects) return failure("too many redirects, the last one to " + WithoutQuery(location));
     // 303 says that the request was processed, so repeating a POST could create a second silence.
     if (reply->code == 303 && call.method != "GET") return failure("HTTP status 303, see " + WithoutQuery(location));
+    // Without the tenant's header, a store may respond with the data of its default tenant.
+    if (!access.headers.empty() && !MayReceiveCredentials(*original, *next))
+      return failure("--tenant and --header are not sent to another server; use its URL: " + WithoutQuery(location));
     call.url = location;
     target = *next;
   }

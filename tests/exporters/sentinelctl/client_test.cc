@@ -91,12 +91,26 @@ TEST_F(Client, SendsTokenAndHeadersAlsoAfterARedirectOnTheSameServer) {
 TEST_F(Client, WithholdsCredentialsFromAnotherServer) {
   Server other(kOk);
   Server first(Redirect(other.Url()));
-  for (const Access& access :
-       {Access{.login = Login{"ann", "secret"}}, Access{.bearer_token = "abc", .headers = {"Key: 1"}}}) {
+  for (const Access& access : {Access{.login = Login{"ann", "secret"}}, Access{.bearer_token = "abc"}}) {
     EXPECT_EQ(Get(first.Url(), access), "ok");
     EXPECT_THAT(first.request(), HasSubstr("Authorization"));
-    EXPECT_THAT(other.request(), Not(testing::AnyOf(HasSubstr("Authorization"), HasSubstr("Key:"))));
+    EXPECT_THAT(other.request(), Not(HasSubstr("Authorization")));
   }
+}
+
+TEST_F(Client, DoesNotFollowARedirectThatWouldLoseTheTenant) {
+  Server other(kOk);
+  Server first(Redirect(other.Url()));
+  EXPECT_THAT(Get(first.Url(), {.headers = {"X-Scope-OrgID: shop"}}), HasSubstr("use its URL: " + other.Url()));
+  EXPECT_EQ(other.request(), "");
+}
+
+TEST_F(Client, MentionsUnusedProxyVariablesIfTheServerIsUnreachable) {
+  const std::string closed = Server(kOk).Url();
+  setenv("all_proxy", "http://ann:secret@127.0.0.1:1", 1);
+  const std::string error = Get(closed);
+  unsetenv("all_proxy");
+  EXPECT_THAT(error, testing::AllOf(HasSubstr("all_proxy"), Not(HasSubstr("secret"))));
 }
 
 TEST_F(Client, SendsANetrcEntryOnlyToItsHost) {
