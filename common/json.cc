@@ -173,12 +173,3 @@ std::optional<bool> JsonView::Bool() const {
   if (value_ == nullptr || !ValueOf(value_)->IsBool()) return std::nullopt;
   return ValueOf(value_)->GetBool();
 }
-
-bool IsUtf8(std::string_view s) {
-  while (!s.empty()) {
-    std::size_t length = Utf8Length(s);
-    if (length == 0) return false;
-    s.remove_prefix(length);
-  }
-  return true;
-}

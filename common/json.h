@@ -52,6 +52,3 @@ class Json {
   explicit Json(std::unique_ptr<Document> document);
   std::unique_ptr<Document> document_;
 };
-
-// Whether `s` is valid UTF-8 (no overlong forms, no surrogates).
-bool IsUtf8(std::string_view s);

@@ -24,6 +24,15 @@ inline std::size_t Utf8Length(std::string_view s) {
   return length;
 }
 
+inline bool IsUtf8(std::string_view text) {
+  while (!text.empty()) {
+    const std::size_t length = Utf8Length(text);
+    if (length == 0) return false;
+    text.remove_prefix(length);
+  }
+  return true;
+}
+
 // Cuts a longer text after `max_bytes`, between two characters, and marks the cut with "...".
 inline std::string Abbreviate(std::string_view text, std::size_t max_bytes) {
   if (text.size() <= max_bytes) return std::string(text);

@@ -9,6 +9,7 @@
 
 #include "common/config/document.h"
 #include "common/strings.h"
+#include "common/utf8.h"
 
 namespace {
 
@@ -63,7 +64,7 @@ class YamlBuilder : public YAML::EventHandler {
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
                 const std::string& value) override {
-    if (!config_internal::IsUtf8(value))
+    if (!IsUtf8(value))
       document_.Add(mark.line + 1, mark.column + 1, "not UTF-8: save the file in that encoding");
     if (tag == "!") RefuseOpenQuote(mark);
     if (tag == "?" && IsInTypographicQuotes(value))

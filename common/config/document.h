@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
+#include "common/utf8.h"
 
 // What config.cc makes of YAML and Fields reads: a tree with positions. Internal to config*.cc.
 
@@ -56,7 +57,6 @@ constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
 std::string Printable(std::string_view text);
 // `text` between single quotes, short and printable: for errors.
 std::string Shown(std::string_view text);
-bool IsUtf8(std::string_view text);
 // A whole or decimal number and nothing else.
 absl::StatusOr<double> ParseNumber(std::string_view text);
 // "5m", "250ms": as ParseDuration reads it.

@@ -110,15 +110,6 @@ std::string Printable(std::string_view text) {
   return printable;
 }
 
-bool IsUtf8(std::string_view text) {
-  while (!text.empty()) {
-    std::size_t length = Utf8Length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
-  return true;
-}
-
 std::string Shown(std::string_view text) {
   return "'" + Printable(text.substr(0, kMaxShownBytes)) +
          (text.size() > kMaxShownBytes ? "...'" : "'");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "common/utf8.h"
 #include "exporters/backup-status/listed_file.h"
 
 namespace {

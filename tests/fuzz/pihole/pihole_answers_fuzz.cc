@@ -5,6 +5,7 @@
 #include <set>
 #include <string_view>
 
+#include "common/utf8.h"
 #include "exporters/pihole/eyes/answer_values.h"
 #include "exporters/pihole/eyes/api_answers.h"
 #include "exporters/pihole/verdict/drift.h"

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "common/utf8.h"
 #include "exporters/pihole/eyes/answer_values.h"
 #include "exporters/pihole/eyes/api_answers.h"
 

@@ -7,6 +7,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "common/utf8.h"
 #include "exporters/redis-sentinel/page/standard_series.h"
 
 // Whatever INFO contains, each line of the page is a comment or a distinct redis_* series with a finite value.
