@@ -40,6 +40,9 @@ target_compile_options(flags INTERFACE -Wall -Wextra -Wshadow -Wnon-virtual-dtor
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # False alarms: of g++ 12 on std::string, and on files that are compiled together.
   target_compile_options(flags INTERFACE -Wno-restrict -Wno-subobject-linkage)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 14)
+    target_compile_options(flags INTERFACE -Wno-free-nonheap-object)  # A false alarm on an inlined destructor.
+  endif()
 endif()
 if(WERROR)
   target_compile_options(flags INTERFACE -Werror)
