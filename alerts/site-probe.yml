@@ -220,20 +220,39 @@ groups:
           )
           or (site:up:fresh == 0 and last_over_time(site:down_since_all_were:fresh[2m]))
 
-      # The database's leader was shut down for a restart or an upgrade. A site that responds with errors may then be down
-      # for its whole RTO. PostgresNoLeader pages earlier if the database does not return.
-      - record: site:planned_database_outage
+      # A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
+      # that responds with errors meanwhile has no page of its own, until its own RTO has passed. The shortest outage that an
+      # exporter reports. Older exporters report only its start, by their own clock. Thresholds: site:database_margin_seconds
+      # = 30.
+      - record: site:database_awaited
         expr: >-
           (
-            max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
-            > min by (namespace, env, environment, team) (
-              ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                (
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and time() - timestamp(ha_open_outage_seconds) < 90
+                )
+                or (
+                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                  - (
+                    ha_open_outage_start_timestamp_seconds{exported_service=""}
+                    and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                  )
+                ),
+                "target_site", "$1", "scope", "(.+)"
+              )
             )
+            < on (namespace, env, environment, team) group_left ()
+              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
           and on (namespace, env, environment, team) (
-            last_over_time(ha_cause_info{service="postgres",cause="shut_down",exported_service=""}[90s])
-            and on (namespace, env, environment, team, scope)
-              last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
+            last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
+            < on (namespace, env, environment, team, scope) group_left () (
+              max by (namespace, env, environment, team, scope) (
+                ha_rto_objective_seconds{service="postgres",exported_service=""}
+              ) + 30
+            )
           )
 
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over.
@@ -249,7 +268,7 @@ groups:
             or on (namespace, env, environment, team) label_replace(
               max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
               and on (namespace, env, environment, team) site:answering:fresh offset 75s
-              unless site:planned_database_outage,
+              unless on (namespace, env, environment, team) site:database_awaited,
               "answers", "yes", "", ""
             )
           )
@@ -333,7 +352,7 @@ groups:
                 max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
             )
             and site:answering:fresh offset 75s
-            unless on (namespace, env, environment, team) site:planned_database_outage,
+            unless site:database_awaited,
             "answers", "yes", "", ""
           )
 

@@ -26,6 +26,8 @@ RULES: list[Rule] = [
         How much later than reported an outage may have begun. A check that passed until then proves nothing."""),
     threshold("site:unready_patience_seconds", 75, """
         How much longer a site may be down if it still responds, because its database or Redis may be failing over."""),
+    threshold("site:database_margin_seconds", 30, """
+        How long after a database's RTO its own page may arrive, which then holds back the page of a site that responds."""),
 
     threshold("site:failure_ratio", 0.05, """
         The share of requests that may fail while others are served. It is compared with the lower bound of the measured
@@ -164,15 +166,16 @@ RULES: list[Rule] = [
             site:down and on () site:all_down
             or site:down and on (target_site) last_over_time(site:down_since_all_were:fresh[2m])"""),
     record(
-        "site:planned_database_outage",
+        "site:database_awaited",
         why="""
-            The database's leader was shut down for a restart or an upgrade. A site that responds with errors may then be
-            down for its whole RTO. PostgresNoLeader pages earlier if the database does not return.""",
+            A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
+            that responds with errors meanwhile has no page of its own, until its own RTO has passed.""",
         expr="""
-            max(ha_rto_objective_seconds{service="site"}) > on () min(ha_open_outage_seconds{service="site",scope!="all"})
+            site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{service="site"})
             and on () (
-              last_over_time(ha_cause_info{service="postgres",cause="shut_down"}[90s])
-              and on (scope) last_over_time(ha_open_outage_seconds{service="postgres"}[90s])
+              last_over_time(ha_open_outage_seconds{service="postgres"}[90s])
+              < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{service="postgres"})
+                + scalar(site:database_margin_seconds)
             )"""),
     record(
         "site:all_down_patience_seconds",
@@ -182,7 +185,7 @@ RULES: list[Rule] = [
               label_replace(max(site_down_objective_seconds) unless on () site:answering:fresh, "answers", "no", "", "")
               or on () label_replace(
                 max(site_down_objective_seconds) + scalar(site:unready_patience_seconds) and on () site:answering:fresh offset 75s
-                unless on () site:planned_database_outage,
+                unless on () site:database_awaited,
                 "answers", "yes", "", "")
             )
             and on () site:all_down"""),
@@ -216,7 +219,7 @@ RULES: list[Rule] = [
               site:objective_if_down unless site:answering:fresh, "answers", "no", "", "")
             or on (target_site) label_replace(
               site:objective_if_down + scalar(site:unready_patience_seconds) and site:answering:fresh offset 75s
-              unless on () site:planned_database_outage,
+              unless on (target_site) site:database_awaited,
               "answers", "yes", "", "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},

@@ -104,7 +104,7 @@ tests:
     promql_expr_test:
       - {eval_time: 5m, expr: 'max_over_time(ALERTS{alertname="SiteDown"}[5m])'}
 
-  - name: "SiteDown: the site returns errors while its database is upgraded, stays shut down, or has crashed"
+  - name: "SiteDown: the site returns errors while a database is upgraded, has been off for a day, or keeps restarting"
     interval: 15s
     input_series:
       - {series: 'site_down_objective_seconds{env="upgraded"}', values: 15x30}
@@ -113,39 +113,39 @@ tests:
       - {series: 'ha_service_up{service="site",scope="home",env="upgraded"}', values: 0x8 1x30}
       - {series: 'ha_open_outage_seconds{service="site",scope="home",env="upgraded"}', values: 5+15x8 stale}
       - {series: 'site_http_status_code{check="public",target_site="home",env="upgraded"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="upgraded"}', values: 120x30}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="upgraded"}', values: 5+15x7 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="upgraded"}', values: 1x7 stale}
       - {series: 'ha_service_up{service="site",scope="cloud",env="upgraded"}', values: 1x30}
-      - {series: 'site_down_objective_seconds{env="stays-down"}', values: 15x30}
-      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="stays-down"}', values: 300x30}
-      - {series: 'ha_active{service="site",scope="all",holder="home",env="stays-down"}', values: 1x30}
-      - {series: 'ha_service_up{service="site",scope="home",env="stays-down"}', values: 0x30 1x30}
-      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="stays-down"}', values: 5+15x30 stale}
-      - {series: 'site_http_status_code{check="public",target_site="home",env="stays-down"}', values: 503x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="stays-down"}', values: 5+15x30 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="stays-down"}', values: 1x30 stale}
-      - {series: 'ha_service_up{service="site",scope="cloud",env="stays-down"}', values: 1x30}
-      - {series: 'site_down_objective_seconds{env="crashed"}', values: 15x30}
-      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="crashed"}', values: 300x30}
-      - {series: 'ha_active{service="site",scope="all",holder="home",env="crashed"}', values: 1x30}
-      - {series: 'ha_service_up{service="site",scope="home",env="crashed"}', values: 0x8 1x30}
-      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="crashed"}', values: 5+15x8 stale}
-      - {series: 'site_http_status_code{check="public",target_site="home",env="crashed"}', values: 503x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="crashed"}', values: 5+15x7 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="crashed",env="crashed"}', values: 1x7 stale}
-      - {series: 'ha_service_up{service="site",scope="cloud",env="crashed"}', values: 1x30}
+      - {series: 'site_down_objective_seconds{env="off"}', values: 15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="off"}', values: 300x30}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="off"}', values: 1x30}
+      - {series: 'ha_service_up{service="site",scope="home",env="off"}', values: 0x30 1x30}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="off"}', values: 5+15x30 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",env="off"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="off"}', values: 120x30}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="off"}', values: 86400+15x30}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="off"}', values: 1x30}
+      - {series: 'site_down_objective_seconds{env="restarting"}', values: 15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="restarting"}', values: 300x30}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="restarting"}', values: 1x30}
+      - {series: 'ha_service_up{service="site",scope="home",env="restarting"}', values: 0x30 1x30}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="restarting"}', values: 5+15x30 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",env="restarting"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="restarting"}', values: 120x30}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="restarting"}', values: 5x30}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="restarting"}', values: 1x30}
     promql_expr_test:
       - eval_time: 4m
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
-          - {labels: '{env="crashed"}', value: 1}
+          - {labels: '{env="off"}', value: 1}
       - eval_time: 6m
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
-          - {labels: '{env="crashed"}', value: 1}
-          - {labels: '{env="stays-down"}', value: 1}
+          - {labels: '{env="off"}', value: 1}
+          - {labels: '{env="restarting"}', value: 1}
 
-  - name: "SitesDown: the site returns errors while its database is upgraded, stays shut down, or has crashed"
+  - name: "SitesDown: the site returns errors while a database is upgraded, has been off for a day, or keeps restarting"
     interval: 15s
     input_series:
       - {series: 'site_down_objective_seconds{env="upgraded"}', values: 15x30}
@@ -154,31 +154,31 @@ tests:
       - {series: 'ha_service_up{service="site",scope="home",env="upgraded"}', values: 0x8 1x30}
       - {series: 'ha_open_outage_seconds{service="site",scope="home",env="upgraded"}', values: 5+15x8 stale}
       - {series: 'site_http_status_code{check="public",target_site="home",env="upgraded"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="upgraded"}', values: 120x30}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="upgraded"}', values: 5+15x7 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="upgraded"}', values: 1x7 stale}
-      - {series: 'site_down_objective_seconds{env="stays-down"}', values: 15x30}
-      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="stays-down"}', values: 300x30}
-      - {series: 'ha_active{service="site",scope="all",holder="home",env="stays-down"}', values: 1x30}
-      - {series: 'ha_service_up{service="site",scope="home",env="stays-down"}', values: 0x30 1x30}
-      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="stays-down"}', values: 5+15x30 stale}
-      - {series: 'site_http_status_code{check="public",target_site="home",env="stays-down"}', values: 503x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="stays-down"}', values: 5+15x30 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="shut_down",env="stays-down"}', values: 1x30 stale}
-      - {series: 'site_down_objective_seconds{env="crashed"}', values: 15x30}
-      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="crashed"}', values: 300x30}
-      - {series: 'ha_active{service="site",scope="all",holder="home",env="crashed"}', values: 1x30}
-      - {series: 'ha_service_up{service="site",scope="home",env="crashed"}', values: 0x8 1x30}
-      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="crashed"}', values: 5+15x8 stale}
-      - {series: 'site_http_status_code{check="public",target_site="home",env="crashed"}', values: 503x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="crashed"}', values: 5+15x7 stale}
-      - {series: 'ha_cause_info{service="postgres",scope="db",cause="crashed",env="crashed"}', values: 1x7 stale}
+      - {series: 'site_down_objective_seconds{env="off"}', values: 15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="off"}', values: 300x30}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="off"}', values: 1x30}
+      - {series: 'ha_service_up{service="site",scope="home",env="off"}', values: 0x30 1x30}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="off"}', values: 5+15x30 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",env="off"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="off"}', values: 120x30}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="off"}', values: 86400+15x30}
+      - {series: 'site_down_objective_seconds{env="restarting"}', values: 15x30}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="restarting"}', values: 300x30}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="restarting"}', values: 1x30}
+      - {series: 'ha_service_up{service="site",scope="home",env="restarting"}', values: 0x30 1x30}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="restarting"}', values: 5+15x30 stale}
+      - {series: 'site_http_status_code{check="public",target_site="home",env="restarting"}', values: 503x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="db",env="restarting"}', values: 120x30}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="restarting"}', values: 5x30}
     promql_expr_test:
       - eval_time: 4m
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
-          - {labels: '{env="crashed"}', value: 1}
+          - {labels: '{env="off"}', value: 1}
       - eval_time: 6m
         expr: 'group by (env) (max_over_time(ALERTS{alertname=~"SiteDown|SitesDown"}[10m]))'
         exp_samples:
-          - {labels: '{env="crashed"}', value: 1}
-          - {labels: '{env="stays-down"}', value: 1}
+          - {labels: '{env="off"}', value: 1}
+          - {labels: '{env="restarting"}', value: 1}
