@@ -2,7 +2,7 @@
 #
 # - Disk and memory alerts need node_exporter. They cover the machines whose host name or address in `instance` is that of an
 #   exporter, a PostgreSQL member or a Redis node, unless the setting `node_selector` chooses others.
-# - They do not fire while the installation has a disk or memory alert of its own for the same instance.
+# - They do not fire while the installation has a disk or memory alert of its own for the same instance and mount point.
 # - `site` is the external label of the Prometheus that scrapes the machine.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
@@ -52,7 +52,8 @@ groups:
       - alert: NodeDiskNearLimit
         expr: >-
           max without (job) (node:disk_used:ratio) > 0.85
-          unless on (instance) ALERTS{alertname=~"(?i)(node|host).*(disk.*space|filesystem|disk.*full).*",component!="node"}
+          unless on (instance, mountpoint)
+            ALERTS{alertname=~"(?i)(node|host).*((disk|filesystem).*(space|full|usage)).*",component!="node"}
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -87,7 +88,8 @@ groups:
               )
             ) > 0.9
           )
-          unless on (instance) ALERTS{alertname=~"(?i)(node|host).*(memory).*",component!="node"}
+          unless on (instance)
+            ALERTS{alertname=~"(?i)(node|host).*(outofmemory|memory.*(high|low|usage|util)).*",component!="node"}
         for: 5m
         keep_firing_for: 2m
         labels:

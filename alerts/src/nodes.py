@@ -7,7 +7,7 @@ Alerts on the machines that the suite uses. README.md explains the conventions, 
 
 - Disk and memory alerts need node_exporter. They cover the machines whose host name or address in `instance` is that of an
   exporter, a PostgreSQL member or a Redis node, unless the setting `node_selector` chooses others.
-- They do not fire while the installation has a disk or memory alert of its own for the same instance.
+- They do not fire while the installation has a disk or memory alert of its own for the same instance and mount point.
 - `site` is the external label of the Prometheus that scrapes the machine.
 """)
 
@@ -22,10 +22,10 @@ def on_suite_machines(series: str) -> str:
     return f"max without (host) ({host(series, 'instance')} and on (ANY_ENVIRONMENT, host) ({known}))"
 
 
-def unless_reported(expression: str, subject: str) -> str:
+def unless_reported(expression: str, subject: str, same: str = "instance") -> str:
     """subject: a regular expression for a part of the names of an installation's own alerts."""
     return f'''{expression}
-        unless on (ANY_ENVIRONMENT, instance) ALERTS{{alertname=~"(?i)(node|host).*({subject}).*",component!="node"}}'''
+        unless on (ANY_ENVIRONMENT, {same}) ALERTS{{alertname=~"(?i)(node|host).*({subject}).*",component!="node"}}'''
 
 
 def rules(all_selected: bool) -> list[Rule]:
@@ -51,7 +51,7 @@ def rules(all_selected: bool) -> list[Rule]:
         alert(
             "NodeDiskNearLimit", P2, for_="5m", site="",
             expr=unless_reported("max without (job) (node:disk_used:ratio) > scalar(node:disk_used_objective_ratio)",
-                                 "disk.*space|filesystem|disk.*full"),
+                                 "(disk|filesystem).*(space|full|usage)", "instance, mountpoint"),
             summary="{{ $labels.instance }}: {{ $labels.mountpoint }} is {{ $value | humanizePercentage }} full",
             description="""
                 When the disk is full, PostgreSQL stops, Redis refuses writes, and backups fail. Find out what has
@@ -62,7 +62,7 @@ def rules(all_selected: bool) -> list[Rule]:
             "NodeMemoryNearLimit", P2, for_="5m", site="",
             expr=unless_reported(f"""
                 max without (job) ({chosen("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes")})
-                > scalar(node:memory_used_objective_ratio)""", "memory"),
+                > scalar(node:memory_used_objective_ratio)""", "outofmemory|memory.*(high|low|usage|util)"),
             summary="{{ $labels.instance }}: {{ $value | humanizePercentage }} of its memory is in use",
             description="Caches are not counted. When nothing is left, the kernel kills a process, often the database.",
             dashboard=HEALTH),

@@ -145,3 +145,20 @@ tests:
       - eval_time: 6m
         expr: 'count by (instance) (ALERTS{alertname="NodeMemoryNearLimit"})'
         exp_samples: [{labels: '{instance="a:9100"}', value: 1}, {labels: '{instance="b:9100"}', value: 1}]
+
+  - name: "NodeDiskNearLimit: the installation reports that /data is full, and an unrelated error of /wal"
+    interval: 15s
+    input_series:
+      - {series: 'sentinel_exporter_build_info{instance="a:10061"}', values: 1x40}
+      - {series: 'ALERTS{alertname="NodeFilesystemAlmostOutOfSpace",instance="a:9100",mountpoint="/data"}', values: 1x40}
+      - {series: 'ALERTS{alertname="HostFilesystemDeviceError",instance="a:9100",mountpoint="/wal"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="a:9100",mountpoint="/data"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="a:9100",mountpoint="/data"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="a:9100",mountpoint="/data"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="a:9100",mountpoint="/wal"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="a:9100",mountpoint="/wal"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="a:9100",mountpoint="/wal"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'count by (mountpoint) (ALERTS{alertname="NodeDiskNearLimit"})'
+        exp_samples: [{labels: '{mountpoint="/wal"}', value: 1}]
