@@ -4,7 +4,7 @@ import math
 import pathlib
 import re
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, NoReturn
 
 import yaml  # type: ignore[import]
@@ -120,9 +120,13 @@ def _check_regular_expression(value: _Value, pattern: str) -> None:
         value.fail(f"{pattern!r}: Prometheus supports neither lookaround nor backreferences")
 
 
+def _can_be_kept(label: str, known: Known) -> bool:
+    return label not in NOT_KEPT and label not in known.labels
+
+
 def _kept_label(value: _Value, known: Known) -> str:
     label = value.text(r"(?!__)[a-zA-Z_]\w*", "the name of a label")
-    if label in NOT_KEPT or label in known.labels:
+    if not _can_be_kept(label, known):
         value.fail(f"{label!r} cannot be kept: the rules use that label, or it differs between exporters of one service")
     return label
 
@@ -192,4 +196,7 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = tuple(one.one_of(known.alerts, "alert") for one in value.items())
         else:
             fields |= _kubernetes(value)
-    return Settings(**fields)
+    settings = Settings(**fields)
+    # Otherwise the rules for two values of a label would record the same series in a store that has both.
+    selected = [one.label for one in settings.selector if one.operator == "=" and _can_be_kept(one.label, known)]
+    return replace(settings, keep_labels=tuple(dict.fromkeys([*settings.keep_labels, *selected])))

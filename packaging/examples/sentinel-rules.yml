@@ -5,7 +5,7 @@
 # The exporters that you run. The default is all five.
 exporters: [postgres-ha, redis-sentinel, backup-status]
 
-# Matchers that are added to every series of the exporters.
+# Matchers that are added to every series of the exporters. A label that is compared with = is also kept (see below).
 selector: 'cluster="eu1", namespace=~"shop-.*"'
 
 # Labels that separate environments. Series that differ in one of them are never merged, and alerts carry them.
