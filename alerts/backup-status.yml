@@ -264,6 +264,35 @@ groups:
           dashboard_url: >-
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
 
+      # Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy.
+      - alert: ServiceNameConflict
+        expr: >-
+          group by (namespace, env, environment, team, backup) (
+            max by (namespace, env, environment, team, backup, place, target_site) (
+              min_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+            > min by (namespace, env, environment, team, backup, place, target_site) (
+              max_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: backup
+          site: all
+        annotations:
+          summary: "{{ $labels.backup }}: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.
+          runbook_url: >-
+            {{ with query "sentinel:links" }}{{ first . | label "runbooks" }}{{ end }}runbooks/ServiceNameConflict.md
+          dashboard_url: >-
+            {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
+
   - name: backup-status-slow
     interval: 1m
     rules:

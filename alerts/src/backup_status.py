@@ -1,6 +1,6 @@
 """The rules of alerts/backup-status.yml."""
-from common import labels_renamed, no_exporter, reload_failed
-from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, threshold
+from common import labels_renamed, name_conflict, no_exporter, reload_failed
+from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, threshold
 
 FILE = RuleFile(
     "backup-status.yml", group="backup-status", interval="15s", prefix="backup", component="backup", about="""
@@ -207,4 +207,14 @@ RULES: list[Rule] = [
     reload_failed("Backup", MARKER),
 
     labels_renamed(FILE, {"backup": "backup_retention_objective_seconds"}),
+
+    define("backup:watched_for_a_day", "backup_place_bytes and backup_place_bytes offset 1d"),
+    name_conflict(
+        """
+        group by (backup) (
+          max by (backup, place, target_site) (min_over_time(backup_place_bytes[1d]) and backup:watched_for_a_day)
+          > min by (backup, place, target_site) (max_over_time(backup_place_bytes[1d]) and backup:watched_for_a_day)
+        )""",
+        "{{ $labels.backup }}",
+        why="Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy."),
 ]

@@ -543,3 +543,17 @@ tests:
                 `rto` and `rpo` of the drill.
               runbook_url: "runbooks/BackupDrillObjective.md"
               dashboard_url: "/d/sentinel-component-health"
+
+  - name: "ServiceNameConflict: two hosts call their backups a; b is one folder that is copied with a delay, and c has two places"
+    interval: 15s
+    input_series:
+      - {series: 'backup_place_bytes{backup="a",place="disk",instance="x"}', values: 100x5800}
+      - {series: 'backup_place_bytes{backup="a",place="disk",instance="y"}', values: 900x5800}
+      - {series: 'backup_place_bytes{backup="b",place="disk",instance="x"}', values: 100x4000 200x1800}
+      - {series: 'backup_place_bytes{backup="b",place="disk",instance="y"}', values: 100x5800}
+      - {series: 'backup_place_bytes{backup="c",place="disk",instance="x"}', values: 100x5800}
+      - {series: 'backup_place_bytes{backup="c",place="cloud",instance="y"}', values: 900x5800}
+    promql_expr_test:
+      - eval_time: 1448m
+        expr: 'count by (backup) (ALERTS{alertname="ServiceNameConflict",alertstate="firing"})'
+        exp_samples: [{labels: '{backup="a"}', value: 1}]
