@@ -72,4 +72,11 @@ TEST_F(SiteProtocolsLab, AFailingProxyDiffersFromAFailingSite) {
   EXPECT_EQ(Attempt(), "proxy_failed");
 }
 
+TEST_F(SiteProtocolsLab, TheConfigurationCheckWaitsForTheFirstResultOfACheck) {
+  WriteText(files_ / "checks.yml", "checks: [{name: wiki, tcp: '127.0.0.1:" + std::to_string(site_port_) + "'}]");
+  const Finished checked =
+      RunCommand({EXPORTER, "--check-config=connect", "--config.file=" + files_ / "checks.yml"}, Deadline::In(60s));
+  EXPECT_NE(checked.output.find("1 of 1 target is ok"), std::string::npos) << checked.output;
+}
+
 }  // namespace protocols_lab_test
