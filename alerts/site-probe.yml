@@ -247,7 +247,7 @@ groups:
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
           and on (namespace, env, environment, team) (
-            last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[90s])
+            last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
             < on (namespace, env, environment, team, scope) group_left () (
               max by (namespace, env, environment, team, scope) (
                 ha_rto_objective_seconds{service="postgres",exported_service=""}

@@ -173,7 +173,7 @@ RULES: list[Rule] = [
         expr="""
             site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{service="site"})
             and on () (
-              last_over_time(ha_open_outage_seconds{service="postgres"}[90s])
+              last_over_time(ha_open_outage_seconds{service="postgres"}[150s])
               < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{service="postgres"})
                 + scalar(site:database_margin_seconds)
             )"""),

@@ -56,7 +56,7 @@ def questions(at, expression, expected, late):
     yield {"eval_time": f"{at}s", "expr": f"{expression} unless ({' or '.join(ours)})"}
     for labels, one in zip(expected, ours):
         yield {"eval_time": f"{at + late}s",
-               "expr": re.sub(r"(ALERTS\{.*?\})", rf"max_over_time(\1[{late + 1}s])", one),
+               "expr": re.sub(r"(ALERTS\{[^}]*\})(?!\[)", rf"max_over_time(\1[{late + 1}s])", one),
                "exp_samples": [{"labels": "{" + ", ".join(f'{k}="{v}"' for k, v in labels.items()) + "}",
                                 "value": 1}]}
 

@@ -158,9 +158,9 @@ tests:
       - {series: 'ha_active{service="redis",scope="m",holder="a",instance="y"}', values: 1x60}
       - {series: 'ha_active{service="redis",scope="m",holder="c",instance="x"}', values: 0x60}
       - series: 'redis_sentinel_node_errors_total{node="a",error="WRONGPASS",instance="x"}'
-        values: 0x2 15+15x20 315x40
+        values: 0x14 15+15x20 315x40
       - series: 'redis_sentinel_node_errors_total{node="a",error="WRONGPASS",instance="y"}'
-        values: 0x2 15+15x20 315x40
+        values: 0x14 15+15x20 315x40
       - {series: 'redis_sentinel_node_up{master_name="n",node="b"}', values: 1x60}
       - {series: 'ha_active{service="redis",scope="n",holder="b"}', values: 1x60}
       - {series: 'redis_sentinel_node_errors_total{node="b",error="NOAUTH"}', values: 0+1x60}
@@ -172,8 +172,8 @@ tests:
       - {series: 'redis_sentinel_node_errors_total{node="e",error="NOAUTH"}', values: 0+30x60}
       - {series: 'redis_sentinel_replication_link_up{master_name="o",node="f"}', values: 0x60}
     alert_rule_test:
-      - {eval_time: 165s, alertname: RedisClientsRefused}
-      - eval_time: 285s
+      - {eval_time: 345s, alertname: RedisClientsRefused}
+      - eval_time: 465s
         alertname: RedisClientsRefused
         exp_alerts:
           - exp_labels: {master_name: m, node: a, error: WRONGPASS, severity: critical,
@@ -186,7 +186,7 @@ tests:
                 are not replicated: after a failover the new master may lack some.
               runbook_url: "runbooks/RedisClientsRefused.md"
               dashboard_url: "/d/sentinel-failover?var-scope=m"
-      - {eval_time: 13m, alertname: RedisClientsRefused}
+      - {eval_time: 16m, alertname: RedisClientsRefused}
 
   - name: "RedisCanaryFailing: fires when it failed for a minute of three; b another observer can
       write, c for a moment, d no master at all, e missing, f an observer that does not see the master
