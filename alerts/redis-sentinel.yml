@@ -100,31 +100,36 @@ groups:
           )
           or ha_split_brain_seconds_total{service="redis",exported_service=""}
 
-      # The length of one episode. Each old master that returns causes a short one, and these must not add up. The counters
-      # of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have only
-      # process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:demotion_seconds = 20.
+      # The length of one episode. Each old master that returns causes a short one, and these must not add up. Only the
+      # exporter can separate two episodes between two scrapes. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # redis:counter_window_seconds = 300, redis:demotion_seconds = 20.
       - alert: RedisSplitBrain
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            ha_split_brain_seconds_total{service="redis",exported_service=""}
-            - (
-              (
-                last_over_time(redis:split_brain_seconds:before_episode[5m] offset 1s)
-                <= ha_split_brain_seconds_total{service="redis",exported_service=""}
-              )
-              or (
-                0 * ha_split_brain_seconds_total{service="redis",exported_service=""}
-                and on (namespace, env, environment, team, job, instance) (
-                  (
+            (
+              ha_split_brain_seconds_total{service="redis",exported_service=""}
+              - (
+                (
+                  last_over_time(redis:split_brain_seconds:before_episode[5m] offset 1s)
+                  <= ha_split_brain_seconds_total{service="redis",exported_service=""}
+                )
+                or (
+                  0 * ha_split_brain_seconds_total{service="redis",exported_service=""}
+                  and on (namespace, env, environment, team, job, instance) (
                     (
-                      sentinel_exporter_time_seconds
-                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                    )
-                    or time() - process_start_time_seconds{job="redis-sentinel"}
-                  ) < 300
+                      (
+                        sentinel_exporter_time_seconds
+                        - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+                      )
+                      or time() - process_start_time_seconds{job="redis-sentinel"}
+                    ) < 300
+                  )
                 )
               )
             )
+            unless on (namespace, env, environment, team, job, instance, scope)
+              label_replace(redis_sentinel_split_brain_longest_seconds <= 20, "scope", "$1", "master_name", "(.+)")
           ) > 20
         keep_firing_for: 2m
         labels:

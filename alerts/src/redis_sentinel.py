@@ -92,9 +92,15 @@ RULES: list[Rule] = [
             or ha_split_brain_seconds_total{service="redis"}"""),
     alert(
         "RedisSplitBrain", P0, labels={"master_name": "{{ $labels.scope }}"},
-        why="The length of one episode. Each old master that returns causes a short one, and these must not add up.",
+        why="""
+            The length of one episode. Each old master that returns causes a short one, and these must not add up. Only the
+            exporter can separate two episodes between two scrapes.""",
         expr="""
-            max by (service, scope) (ha_split_brain_seconds_total{service="redis"} - redis:split_brain_baseline)
+            max by (service, scope) (
+              ha_split_brain_seconds_total{service="redis"} - redis:split_brain_baseline
+              unless on (job, instance, scope) label_replace(
+                redis_sentinel_split_brain_longest_seconds <= scalar(redis:demotion_seconds), "scope", "$1", "master_name", "(.+)")
+            )
             > scalar(redis:demotion_seconds)""",
         summary="""
             {{ $labels.scope }}: two masters accepted writes at the same time, for at least {{ $value | humanizeDuration

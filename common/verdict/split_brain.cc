@@ -26,6 +26,7 @@ std::optional<double> SplitBrain::Step(const std::string& member, const std::str
       return own.since < l.first && l.second < begin;
     });
     if (look == theirs.looks.rend()) continue;
+    if (pairs_.empty()) episode_seconds_ = 0;
     pairs_.insert(std::minmax(member, other));
     Instant moment = look->first + (look->second - look->first) / 2;  // both were active then
     Instant from = std::max({own.middle, theirs.middle, counted_until_});
@@ -33,6 +34,7 @@ std::optional<double> SplitBrain::Step(const std::string& member, const std::str
     until = std::max(until, moment);
   }
   counted_until_ = until;
+  episode_seconds_ += proven.value_or(0);
   return proven;
 }
 

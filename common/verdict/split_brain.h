@@ -24,6 +24,8 @@ class SplitBrain {
   void Silent(const std::string& member);
   // Whether a sandwich was completed and neither of the two was seen inactive, or silent, since.
   bool proven() const;
+  // The seconds of the current or last episode. An episode ends when no proven pair is left.
+  double episode_seconds() const { return episode_seconds_; }
 
  private:
   // A run of active looks of one incarnation: it was active from `since` to the last look.
@@ -36,4 +38,5 @@ class SplitBrain {
   std::map<std::string, Run> active_;
   std::set<std::pair<std::string, std::string>> pairs_;  // for which it is proven; in order
   Instant counted_until_ = Instant::min();
+  double episode_seconds_ = 0;
 };

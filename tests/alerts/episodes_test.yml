@@ -8,13 +8,17 @@ tests:
     input_series:
       - {series: 'ha_split_brain_seconds_total{service="redis",scope="a"}', values: 0x3 4 10.2x3 20.4x2 28 30.6x30}
       - {series: 'ha_split_brain{service="redis",scope="a"}', values: 0x3 1 0x6 1 0x30}
+      - {series: 'redis_sentinel_split_brain_longest_seconds{master_name="a"}', values: 0x3 4 10.2x40}
       - {series: 'ha_split_brain_seconds_total{service="redis",scope="b"}', values: 50x3 54+8x8 120x30}
       - {series: 'ha_split_brain{service="redis",scope="b"}', values: 0x3 1x8 0x30}
+      - {series: 'redis_sentinel_split_brain_longest_seconds{master_name="b"}', values: 0x3 4+8x8 70x30}
+      # An older exporter does not report the longest episode.
+      - {series: 'ha_split_brain_seconds_total{service="redis",scope="c"}', values: 0x3 4 10.2x7 14.2 20.4x7 24.4 30.6x20}
+      - {series: 'ha_split_brain{service="redis",scope="c"}', values: 0x3 1 0x7 1 0x7 1 0x20}
     promql_expr_test:
-      - eval_time: 4m
-        expr: 'count by (scope) (ALERTS{alertname="RedisSplitBrain",alertstate="firing"})'
+      - eval_time: 8m
+        expr: 'count by (scope) (max_over_time(ALERTS{alertname="RedisSplitBrain"}[8m]))'
         exp_samples: [{labels: '{scope="b"}', value: 1}]
-      - {eval_time: 8m, expr: 'max_over_time(ALERTS{alertname="RedisSplitBrain",scope="a"}[8m])'}
 
   - name: "RedisReadOnlyErrors, RedisWritesRefused, RedisClientsRefused: bursts two and a half minutes apart"
     interval: 15s

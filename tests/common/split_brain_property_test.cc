@@ -137,4 +137,21 @@ TEST(SplitBrain, CountsTheSecondsOfARealOne) {
   }
 }
 
+TEST(SplitBrain, AnEpisodeSurvivesASilenceAndEndsWithADemotion) {
+  SplitBrain proof;
+  auto poll = [&](int from, int to, bool second_is_active) {
+    for (double at = from; at <= to; ++at) {
+      proof.Step("a", "1", true, At(at), At(at + 0.01));
+      proof.Step("b", "2", second_is_active, At(at + 0.5), At(at + 0.51));
+    }
+  };
+  poll(0, 10, true);
+  proof.Silent("b");
+  poll(20, 30, true);
+  poll(31, 35, false);
+  EXPECT_NEAR(proof.episode_seconds(), 30, 1);
+  poll(36, 41, true);
+  EXPECT_NEAR(proof.episode_seconds(), 5, 1);
+}
+
 }  // namespace split_brain_property_test

@@ -56,6 +56,9 @@ const Metric kPhase("redis_sentinel_last_failover_phase_seconds", Type::kGauge,
                     "reconfigure (to +failover-end) and demote (until the old master is a replica). Absent: no "
                     "event was received in time. A manual failover has no detect or agree phase.",
                     "master_name", "phase");
+const Metric kLongestSplitBrain("redis_sentinel_split_brain_longest_seconds", Type::kGauge,
+                                "The longest single split brain that has lasted into the last five minutes, or 0.",
+                                "master_name");
 const Metric kDivergedBytes("redis_sentinel_split_brain_diverged_bytes", Type::kGauge,
                             "During a split brain: the data that the old master has written so far and that will "
                             "be discarded, including pings.",
@@ -109,5 +112,6 @@ void ExportFailovers(const SetSnapshot& set, Samples& out) {
   if (set.options.standalone() && !set.nodes.announced.empty())
     out.Add(kReplicas, {name}, static_cast<double>(std::ranges::count_if(set.node_names, is_replica)));
   ExportChange(set.last_change, name, out);
+  out.Add(kLongestSplitBrain, {name}, set.longest_split_brain_seconds);
   if (set.diverging_master != nullptr) ExportDivergence(*set.diverging_master, name, out);
 }

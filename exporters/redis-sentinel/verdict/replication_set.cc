@@ -184,6 +184,7 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .promotion_failed = failover_.state().promotion_failed,
       .last_change = history_.Figures(),
       .diverging_master = former_master && split_brain_.proven() ? &*former_master : nullptr,
+      .longest_split_brain_seconds = split_brain_.LongestEpisodeSeconds(now.at),
   };
   for (auto* view : set.views) {
     if (failover_.pause().IsPaused(*view, now.at)) set.paused_sentinels.insert(view->sentinel);

@@ -40,6 +40,7 @@ struct SetSnapshot {
 
   ChangeFigures last_change;
   const Departure* diverging_master;  // The former master during a split brain, or null.
+  double longest_split_brain_seconds;
 };
 
 struct DeploymentSnapshot {

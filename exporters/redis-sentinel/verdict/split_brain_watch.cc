@@ -4,6 +4,8 @@
 
 namespace {
 
+constexpr Duration kEpisodeKeptFor = std::chrono::minutes(5);
+
 // Key changes per second in the last ten seconds before a master fell silent.
 double RecentWriteRate(const std::deque<WriteMark>& marks) {
   const WriteMark& last = marks.back();
@@ -46,10 +48,13 @@ void SplitBrainWatch::Observe(const NodesByName& nodes, const std::string& name,
     address.server = server;
     const bool is_master = info->role == Role::kMaster && !IsForeign(nodes, name);
     const bool writable = is_master && node.result == Result::kOk;
-    if (is_master && node.result == Result::kVoid)
+    if (is_master && node.result == Result::kVoid) {
       proof_.Silent(server);  // It may accept writes.
-    else if (auto seconds = proof_.Step(server, info->replication_id, writable, node.begin, node.end))
+    } else if (auto seconds = proof_.Step(server, info->replication_id, writable, node.begin, node.end)) {
       service.SplitBrain(*seconds);
+      if (proof_.episode_seconds() >= LongestEpisodeSeconds(node.end))
+        longest_.See(proof_.episode_seconds(), node.end, kEpisodeKeptFor);
+    }
   } else if (!RespondsElsewhere(address)) {
     proof_.Silent(address.server);
   }

@@ -2,6 +2,7 @@
 #include <map>
 #include <string>
 
+#include "common/verdict/seen.h"
 #include "common/verdict/service.h"
 #include "common/verdict/split_brain.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
@@ -17,6 +18,8 @@ class SplitBrainWatch {
   void Observe(const NodesByName& nodes, const std::string& name, bool was_frozen, Service& service);
   void Forget(const std::string& name);
   bool proven() const { return proof_.proven(); }
+  // The longest episode that has lasted into the last five minutes, or 0.
+  double LongestEpisodeSeconds(Instant now) const { return longest_.At(now) ? *longest_.At(now) : 0; }
 
  private:
   struct Address {
@@ -26,5 +29,6 @@ class SplitBrainWatch {
   bool RespondsElsewhere(const Address& address) const;
 
   SplitBrain proof_;
+  Seen<double> longest_;
   std::map<std::string, Address> addresses_;
 };

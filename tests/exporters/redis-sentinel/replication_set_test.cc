@@ -94,6 +94,7 @@ TEST(Recorded, KilledMaster) {
   EXPECT_EQ(r.failover().to, k2);
   // It came back at 10.01 s and was made a replica at 20.13 s.
   EXPECT_NEAR(r.Value("ha_split_brain_seconds_total"), 10.05, 0.5);
+  EXPECT_NEAR(r.Value("redis_sentinel_split_brain_longest_seconds", "{master_name=\"mymaster\"}"), 10.05, 0.5);
   EXPECT_EQ(r.Value("ha_split_brain"), 0);
   // No write was lost; its process was seen to be gone soon after.
   EXPECT_EQ(r.failover().loss.low_bytes, 0);
