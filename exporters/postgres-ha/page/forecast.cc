@@ -64,7 +64,7 @@ double CheckCommits(const Scenario& s, const MemberList& leaders, Checklist& lis
     list.Failed(kName, subject + " wait for synchronous standbys, and too few remain.", leader.poll.last.end);
   else if (outlook.continues.IsUnknown())
     list.Unknown(kName, subject + " wait for synchronous standbys, and it is unknown whether enough remain.",
-                 "Check that they stream from the leader and that their Patroni runs. Grant pg_monitor to the "
+                 "Check that they stream, replay without delay, and have a running Patroni. Grant pg_monitor to the "
                  "exporter, and give each member the name of its application_name.");
   else if (const MemberSnapshot* slow = SlowReplacement(s.cluster, leader, s.failed))
     list.Unknown(kName, subject + " may have to wait for " + slow->label + ", which does not keep up.",

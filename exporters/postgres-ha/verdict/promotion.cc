@@ -41,6 +41,10 @@ Tri CanConfirm(const MemberSnapshot& m, Instant now) {
   return streams ? Tri(true) : Tri();
 }
 
+bool ReplaysLate(const MemberSnapshot& m) {
+  return m.server.replay_delay_seconds > 0 || m.lag.replay_seconds > kStandstillSeconds;
+}
+
 // Whether at least `required` of the standbys that remain beside `leader` satisfy `confirms`.
 Tri EnoughRemain(const ClusterSnapshot& cluster, const MemberSnapshot& leader, const FailedSet& failed, int required,
                  const std::function<Tri(const MemberSnapshot&)>& confirms) {
@@ -48,7 +52,9 @@ Tri EnoughRemain(const ClusterSnapshot& cluster, const MemberSnapshot& leader, c
   int possible = 0;
   for (auto& m : cluster.members) {
     if (m.id == leader.id || m.id == cluster.last_leader || failed.Has(m.label) || !m.IsDistinct()) continue;
-    const Tri result = Both(CanConfirm(m, cluster.now.at), confirms(m));
+    // A standby connects to a new leader only after it has replayed all that it has received.
+    const Tri connects = leader.id != cluster.last_leader && ReplaysLate(m) ? Tri() : Tri(true);
+    const Tri result = Both(Both(CanConfirm(m, cluster.now.at), connects), confirms(m));
     certain += result.IsYes();
     possible += !result.IsNo();
   }
@@ -191,8 +197,7 @@ const MemberSnapshot* SlowReplacement(const ClusterSnapshot& cluster, const Memb
     const bool has_tag_nosync = m.patroni.entry && m.patroni.entry->nosync;
     const bool may_be_chosen =
         managed ? cluster.leading_site().SharesClusterWith(m.id.site) && !has_tag_nosync : setting->Matches(m.id.name);
-    const bool replays_late = m.server.replay_delay_seconds > 0 || m.lag.replay_seconds > kStandstillSeconds;
-    const bool is_slow = HasStoppedReceiving(m) || (CommitSettings(cluster).wait_for_replay && replays_late);
+    const bool is_slow = HasStoppedReceiving(m) || (CommitSettings(cluster).wait_for_replay && ReplaysLate(m));
     if (may_be_chosen && is_slow) return &m;
   }
   return nullptr;

@@ -264,6 +264,20 @@ TEST(PostgresForecast, CommitsOnANewLeaderWaitForAStandbyToReconnect) {
   }
 }
 
+TEST(PostgresForecast, ADelayedStandbyCannotConfirmTheCommitsOfANewLeader) {
+  Cluster strict;
+  strict.patroni.config->synchronous_mode = strict.patroni.config->synchronous_strict = true;
+  strict.entry(2).role = "sync_standby";
+  Cluster manual;
+  manual.SetSynchronousStandbys("*");
+  manual.entry(3).nofailover = true;
+  for (Cluster c : {strict, manual}) {
+    EXPECT_EQ(c.Impact("pg1"), "takes_over");
+    c.sql["pg3"].replay_delay_seconds = 3600;
+    EXPECT_THAT(c.Without("pg1").why, HasSubstr("unknown whether enough remain"));
+  }
+}
+
 TEST(PostgresForecast, ReplacementOfASynchronousStandbyMustKeepUp) {
   Cluster managed;
   managed.patroni.config->synchronous_mode = true;
