@@ -28,6 +28,12 @@ void UpstreamTraffic::Observe(const std::vector<UpstreamCounters>& counters, Ins
       if (recent_queries_[now.upstream] > 0) last_used_[now.upstream] = end;
     }
   }
+  if (counters_.Last() == nullptr && !counters.empty()) {
+    // At least one query in fifty goes to all upstreams, so the first totals already show which are in use.
+    const auto most = std::ranges::max(counters, {}, &UpstreamCounters::sent).sent;
+    for (const UpstreamCounters& now : counters)
+      if (100 * (now.sent - now.failed) > most) last_used_[now.upstream] = end;
+  }
   std::erase_if(last_used_, [&](auto& entry) { return end - entry.second > kInUseFor; });
   failing_intervals_ = failed > 0 && 10 * failed >= sent ? failing_intervals_ + 1 : 0;
   counters_.See(counters, end, HoldsFor(interval));

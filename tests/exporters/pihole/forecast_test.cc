@@ -50,7 +50,7 @@ struct Network {
     PiholeEvidence evidence = Dns(60 * minute, name, outcomes);
     if (upstreams.empty()) return evidence;
     auto& counters = std::get<DnsLook>(evidence.seen).chaos.emplace().upstreams.emplace();
-    for (auto& [upstream, rate] : upstreams) counters.push_back({upstream, 1000 + minute * rate, 0});
+    for (auto& [upstream, rate] : upstreams) counters.push_back({upstream, (100 + minute) * rate, 0});
     return evidence;
   }
 };
