@@ -2,6 +2,7 @@
 
 The settings come from the manual of dnsmasq, and the arrangements from Pi-hole's guides to Unbound and to conditional
 forwarding. The service is up while one Pi-hole resolves new names, blocks listed ones, and knows the local ones.
+Every query is for a new name, because a cache would hide a failure for longer than a trial lasts.
 """
 import random
 import signal
@@ -53,7 +54,7 @@ def upstreams_of(pihole: Machine, kind: str, piholes: Sequence[Machine], network
 
 def local_name_lines(pihole: Machine, kind: str, first: Machine, router: Machine) -> list[str]:
     if kind == "on each" or (pihole is first and "first" in kind):
-        return [f"host-record={LOCAL_NAME},{LOCAL_ADDRESS}"]
+        return [f"address=/{LOCAL_NAME}/{LOCAL_ADDRESS}"]
     if kind.startswith("forwarded"):
         return [f"server=/lan/{(first if 'first' in kind else router).address}"]
     return []
@@ -84,7 +85,7 @@ def start_client(piholes: Sequence[Machine], has_local_names: bool) -> Client:
         try:
             return (resolve(pihole, f"host{number}.example.org") == PUBLIC_ADDRESS
                     and resolve(pihole, HOSTS[0]) == "0.0.0.0"
-                    and (not has_local_names or resolve(pihole, LOCAL_NAME) == LOCAL_ADDRESS))
+                    and (not has_local_names or resolve(pihole, f"host{number}.{LOCAL_NAME}") == LOCAL_ADDRESS))
         except OSError:
             return False
 
@@ -110,7 +111,7 @@ def build(rng: random.Random, network: Network) -> Setup:
     piholes = [network.machine(f"pi{number}") for number in range(1, rng.choice((2, 2, 2, 3)) + 1)]
     provider, router = network.machine("provider"), network.machine("router")
     add_unbound(provider, 53, ["interface: 0.0.0.0@5353", *INTERNET])
-    add_dnsmasq(router, [f"server={provider.address}", f"host-record={LOCAL_NAME},{LOCAL_ADDRESS}"])
+    add_dnsmasq(router, [f"server={provider.address}", f"address=/{LOCAL_NAME}/{LOCAL_ADDRESS}"])
     common_kind = rng.choice(UPSTREAMS)
     kinds = [common_kind if rng.random() < 0.8 else rng.choice(UPSTREAMS) for _ in piholes]
     local_names = rng.choice(LOCAL_NAMES)
