@@ -1,9 +1,13 @@
 #include "exporters/site-probe/verdict/check_tracker.h"
 
-void CheckTracker::Configure(const CheckOptions& options, const SiteObjectives& objectives) {
+#include <algorithm>
+
+void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& all) {
   name_ = options.name;
-  stale_after_ = HoldsFor(options.interval, options.timeout);
-  certificate_objective_seconds_ = objectives.certificate_seconds;
+  // The board holds the next result back while the poll of a silent resolver is running.
+  const Duration held_back = all.resolvers.empty() ? Duration::zero() : all.longest_path();
+  stale_after_ = std::max(HoldsFor(options.interval, options.timeout), options.interval + options.timeout + held_back);
+  certificate_objective_seconds_ = all.objectives.certificate_seconds;
   failure_ratio_.Configure(options.interval);
   certificates_.Configure(options.interval);
 }
@@ -43,7 +47,7 @@ CheckSnapshot CheckTracker::Snapshot(Instant now) const {
           .failures = failures_};
 }
 
-void ConfigureChecks(const std::vector<CheckOptions>& options, const SiteObjectives& objectives, CheckList& checks) {
+void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks) {
   checks.Reconcile(options, [](auto&) { return CheckTracker(); });
-  for (auto& check : options) checks.Find(check.name)->Configure(check, objectives);
+  for (auto& check : options) checks.Find(check.name)->Configure(check, all);
 }

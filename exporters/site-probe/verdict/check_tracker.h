@@ -11,7 +11,7 @@
 // The results of one check over time. A result expires after three intervals.
 class CheckTracker {
  public:
-  void Configure(const CheckOptions& options, const SiteObjectives& objectives);
+  void Configure(const CheckOptions& options, const SitesOptions& all);
 
   // Takes every attempt, at whichever address, for the failure ratio and the certificates. `attempt` is what it proves.
   void CountAttempt(const CheckLook& look, const Attempt& attempt);
@@ -35,4 +35,4 @@ class CheckTracker {
 };
 
 using CheckList = NamedList<CheckTracker>;
-void ConfigureChecks(const std::vector<CheckOptions>& options, const SiteObjectives& objectives, CheckList& checks);
+void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks);

@@ -7,7 +7,7 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   service_.Configure(SiteServiceOptions(all, site.name));
   timeout_ = all.path.timeout;
   dns_reaction_time_ = all.policy.detection_time() + all.policy.ttl;
-  ConfigureChecks(site.checks, all.objectives, checks_);
+  ConfigureChecks(site.checks, all, checks_);
   addresses_.Configure(site.addresses);
 }
 

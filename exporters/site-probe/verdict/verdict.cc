@@ -47,7 +47,7 @@ void Sites::Configure(SitesOptions options) {
   reachability_.Configure(options_);
   sites_.Reconcile(options_.sites, [&](auto& site) { return SiteTracker(SiteServiceOptions(options_, site.name)); });
   for (auto& site : options_.sites) sites_.Find(site.name)->Configure(options_, site);
-  ConfigureChecks(options_.checks, options_.objectives, standalone_checks_);
+  ConfigureChecks(options_.checks, options_, standalone_checks_);
   clients_.Configure(options_);
   routing_.Configure(options_);
   provider_.Configure(options_);

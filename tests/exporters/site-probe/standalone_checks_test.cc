@@ -38,4 +38,14 @@ TEST(StandaloneChecks, MayStandBesideSites) {
   EXPECT_EQ(StatusReport(sites.Snapshot(NowAt(1))).tables.back().rows[0][0].text, "wiki");
 }
 
+TEST(StandaloneChecks, AResultOutlastsThePollOfASilentResolver) {
+  const SitesOptions options = TwoSites("checks: [{name: wiki, tcp: '10.0.0.9:80', interval: 1s, timeout: 1s}]\n");
+  Sites sites(options);
+  Step(sites, Check(0, kNoSite, "wiki"));
+  const double held_back = Seconds(options.longest_path());
+  const std::string series = "site_check_up{target_site=\"none\",check=\"wiki\"}";
+  EXPECT_EQ(ValueOf(sites, held_back + 1, series), "1");
+  EXPECT_EQ(ValueOf(sites, held_back + 3, series), "");
+}
+
 }  // namespace standalone_checks_test
