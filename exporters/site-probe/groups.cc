@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/net/ca_store.h"
 #include "exporters/site-probe/eyes/check_eyes.h"
 #include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/eyes/path_eye.h"
@@ -61,6 +62,14 @@ void AddSite(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, 
     if (check.name != kPublicCheck)
       targets.push_back(
           CheckTarget(board, site.name, check, all.network, check.name == kProviderCheck ? first : nullptr));
+}
+
+// On a small machine, reading the system's CAs takes so long that a check's first attempt would time out. The attempts
+// report a file that cannot be read.
+void PreloadCas(const std::vector<CheckOptions>& checks) {
+  for (auto& check : checks)
+    if (auto* http = std::get_if<HttpCheck>(&check.what); http != nullptr && http->url.starts_with("https:"))
+      CaStore(http->tls.ca_file).IgnoreError();
 }
 
 std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
@@ -134,6 +143,8 @@ Renderer<Sites> SitesRenderer() {
 absl::StatusOr<std::vector<Group>> LoadSites(Fields& config, const std::vector<Group>& running) {
   auto options = ReadSites(config);
   if (!options.ok()) return options.status();
+  for (auto& site : options->sites) PreloadCas(site.checks);
+  PreloadCas(options->checks);
   auto board = RunningBoard<SitesBoard>(running, kGroup);
   if (board)
     board->With([&](Sites& sites) { sites.Configure(*std::move(options)); });
