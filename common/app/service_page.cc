@@ -220,6 +220,8 @@ std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& repo
       combined.seconds = std::max(combined.seconds, forecast->seconds);
       combined.lost_seconds = std::max(combined.lost_seconds, forecast->lost_seconds);
     }
+    // The figures of the services that recover by themselves would understate the impact.
+    if (combined.worst > After::kTakesOver) combined.seconds = combined.lost_seconds = std::nullopt;
     all.push_back(std::move(combined));
   }
   const auto rank = [](const CombinedForecast& combined) {
