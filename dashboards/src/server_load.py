@@ -29,8 +29,8 @@ def _hit_ratio(hits: str, misses: str) -> str:
     return f"{hits} / ({hits} + {misses} > 0)"
 
 
-def _graph(title: str, about: str, expr: str, unit: str, largest: float | None = None) -> Json:
-    return graph(title, about, (8, 7), [Query(expr, "{{instance}}")], unit, largest=largest, nothing=NOT_SCRAPED)
+def _graph(title: str, about: str, expr: str, unit: str, largest: float | None = None, nothing: str = NOT_SCRAPED) -> Json:
+    return graph(title, about, (8, 7), [Query(expr, "{{instance}}")], unit, largest=largest, nothing=nothing)
 
 
 def server_load() -> list[Json]:
@@ -50,7 +50,8 @@ def server_load() -> list[Json]:
                master.""", _redis_rate("commands_processed"), "ops"),
         _graph("Redis cache hit ratio", """The share of lookups that found their key; a node without lookups has no line. If
                it drops, check for evictions or a node that lost its data.""",
-               _hit_ratio(_redis_rate("keyspace_hits"), _redis_rate("keyspace_misses")), "percentunit", largest=1),
+               _hit_ratio(_redis_rate("keyspace_hits"), _redis_rate("keyspace_misses")), "percentunit", largest=1,
+               nothing="no lookups, or not scraped"),
         _graph("Redis clients", """Connected clients. If the number keeps growing, find the application that leaks
                connections.""", f"max by (instance) ({clients})", "none"),
     ]
