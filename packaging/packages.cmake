@@ -85,7 +85,7 @@ set(pihole_package 10063 "Prometheus exporter for Pi-holes
 set(backup-status_package 10064 "Prometheus exporter for backups
  It reports whether they were made on time and would restore.")
 set(site-probe_package 10065 "Prometheus exporter for two sites behind one public name
- It reports whether a failover to the other site would succeed, and what clients lost.")
+ It reports whether a site failover would succeed, and what clients lost.")
 foreach(exporter ${EXPORTERS})
   if(DEFINED ${exporter}_package)
     exporter_package(${exporter} ${${exporter}_package})
@@ -115,8 +115,7 @@ endif()
 install(DIRECTORY ${packages}/examples DESTINATION ${doc}/sentinel-exporters-rules COMPONENT rules)
 debian_package(rules sentinel-exporters-rules "python3 (>= 3.10), python3-yaml"
   "Alert rules, runbooks and dashboards of the Sentinel exporters
- For Prometheus 2.42 or later, and for Grafana. sentinel-rules adapts them to
- an installation.")
+ For Prometheus 2.42 or later and Grafana. sentinel-rules adapts them.")
 set(CPACK_DEBIAN_RULES_PACKAGE_ARCHITECTURE all)
 set(CPACK_DEBIAN_RULES_PACKAGE_SHLIBDEPS OFF)
 
