@@ -50,9 +50,6 @@ endif()
 if(SANITIZE STREQUAL "address")
   target_compile_options(flags INTERFACE -fsanitize=address,undefined -fno-sanitize-recover=all -O1 -g1)
   target_link_options(flags INTERFACE -fsanitize=address,undefined)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    target_compile_options(flags INTERFACE -Wno-maybe-uninitialized)  # and on std::regex
-  endif()
 elseif(SANITIZE STREQUAL "thread")
   target_compile_options(flags INTERFACE -fsanitize=thread -O1 -g1)
   target_link_options(flags INTERFACE -fsanitize=thread)
@@ -64,6 +61,10 @@ else()
     target_compile_options(flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
   endif()
   target_link_options(flags INTERFACE -pie -Wl,-z,relro,-z,now,--as-needed)
+endif()
+
+if(SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(flags INTERFACE -Wno-maybe-uninitialized)  # False alarms on std::regex and std::optional.
 endif()
 
 if(FUZZ)
