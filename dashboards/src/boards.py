@@ -1,4 +1,4 @@
-"""The dashboards as files, adapted to the settings of sentinel-rules."""
+"""Builds the dashboard files, adapted to the settings of sentinel-rules."""
 import json
 from typing import Any
 
@@ -21,7 +21,7 @@ def _adapted(value: Any, rewriter: Rewriter) -> Any:
 
 
 def _environment_variable(label: str, rewriter: Rewriter) -> Json:
-    """Its choice All also matches series without the label."""
+    """Returns the variable for a kept label. Its choice All also matches series without the label."""
     series = one_line(rewriter.restrict("sentinel_exporter_build_info"))
     return variable(label, label.capitalize(), f"label_values({series}, {label})") | {"allValue": ".*"}
 

@@ -1,4 +1,4 @@
-"""How available each service was in this month, by the sums of alerts/month.yml."""
+"""Panels that show each service's availability in this month, from the totals that alerts/month.yml records."""
 from collections.abc import Callable
 
 from grafana import ORANGE, RED, Column, Json, Query, limits, table, tiles
@@ -7,7 +7,7 @@ from shared import TO_FAILOVER
 
 
 def left() -> str:
-    """Which part of the month's budget is left: 1 after no outage, negative once it was down for longer."""
+    """Returns the remaining share of the month's budget: 1 without an outage, negative once the budget is exceeded."""
     return "month:budget_seconds / on () group_left () (days_in_month() * 86400 * (1 - max(month:target_ratio)))"
 
 
@@ -27,7 +27,7 @@ def left_of_month() -> list[Json]:
 
 
 def this_month(what: Callable[[str], str]) -> list[Json]:
-    """what: gives a series the names of services."""
+    """Returns the table of this month's availability. `what` labels each series with the display name of its service."""
     def seconds(kind: str) -> str:
         return what(f'month:seconds{{is="{kind}", {SCOPE}}}')
 

@@ -1,4 +1,4 @@
-"""Component Health: each part in detail, down to the monitoring itself."""
+"""The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
 from queries import CLUSTER, MASTER, ago, fresh, now_or_unknown, pace, pihole_states, watched
@@ -12,7 +12,7 @@ STATES = {
     "starting": ("starting", YELLOW), "refused": ("refused", RED), "timeout": ("timeout", RED),
     "unreachable": ("unreachable", RED), "denied": ("login denied", UNKNOWN), "unknown": ("UNKNOWN", UNKNOWN)}
 SHARE = limits("text", (0.8, ORANGE), (1, BROKEN))
-SEVERAL = limits("text", (0, BROKEN), (1, "text"), (2, BROKEN))  # one is right
+SEVERAL = limits("text", (0, BROKEN), (1, "text"), (2, BROKEN))  # Only the value 1 is healthy.
 
 
 def postgres() -> list[Json]:
@@ -23,7 +23,7 @@ def postgres() -> list[Json]:
     allowed = "max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)"
 
     def by_member(expr: str) -> Query:
-        """-1 for others: without any value the column would be gone."""
+        """Uses -1 for members without a value, because Grafana drops a column that has no values."""
         return Query(f'max by (id) (label_join({expr} or {known}, "id", " ", "pg_cluster", "member"))')
 
     def of_standby(name: str) -> Query:
@@ -79,7 +79,7 @@ def redis() -> list[Json]:
         return f"max by (node) ({fresh(series)} and on (node) {up})"
 
     def by_node(expr: str, nothing: int = -1) -> Query:
-        """Without any value the column would be gone."""
+        """Adds a placeholder for missing values, because Grafana drops a column that has no values."""
         return Query(f"{expr} or {watched(up, 'node', nothing)}")
 
     aof, aof_wanted, rdb = (of_node(f"redis_sentinel_persistence_{name}") for name in ("aof_write_ok", "aof_enabled", "rdb_ok"))
@@ -123,7 +123,7 @@ def redis() -> list[Json]:
 
 
 def dns() -> list[Json]:
-    # Without the exporter's own, which at home may be more than all others.
+    # The exporter's own probes are subtracted, because in a home network they may outnumber all other queries.
     asked = f"""(sum by (pihole) (max by (pihole, result) {pace('pihole_queries_observed_total')})
                 - max by (pihole) {pace('pihole_probes_counted_total')})"""
     blocked = f"""(max by (pihole) {pace('pihole_queries_observed_total{result="blocked"}')}
@@ -131,7 +131,7 @@ def dns() -> list[Json]:
     age = f"(time() - max by (pihole) ({fresh('pihole_gravity_last_update_timestamp_seconds')}))"
 
     def by_pihole(expr: str) -> Query:
-        """Without any value the column would be gone."""
+        """Adds a placeholder for missing values, because Grafana drops a column that has no values."""
         return Query(f"""{expr} or {watched('pihole_state{state="ok"}', 'pihole')}""")
 
     return [
@@ -175,7 +175,7 @@ def backups() -> list[Json]:
     def point(source: str) -> str:
         return f'max by (backup) (backup_recovery_point_timestamp_seconds{{from="{source}"}})'
 
-    # What a backup holds is not lost because the archive is older.
+    # If the WAL archive is older than the backup, the backup's recovery point still applies.
     with_wal = f"{point('wal')} > {point('backup')} or {point('backup')} and {point('wal')}"
     return [
         row("Backups"),

@@ -1,11 +1,11 @@
-"""Failover: what happened, how long it took, and what it cost."""
+"""The Failover dashboard shows outages and leader changes, with their duration and data loss."""
 from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, bars, dashboard, limits,
                      row, table, timeline, words)
 from budget import this_month
 from queries import SCOPE, changes, fresh, history, longest_outage, notable, works
 from shared import ANNOTATIONS, HISTORY, LINKS, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
-# Services as users meet them: neither a single Pi-hole nor a single site.
+# These match whole services as users see them, not a single Pi-hole or a single site.
 WHOLE = f'service=~"postgres|redis", {SCOPE}'
 PUBLIC = 'service="site", scope="all"'
 NAMES = 'service="dns", scope="all"'
@@ -15,7 +15,7 @@ LED = words({"1": ("leader", LEADS)})
 
 
 def what(series: str) -> str:
-    """With a label `what` that names service and scope as HA Overview does."""
+    """Adds the label `what`, which names service and scope as HA Overview does."""
     named = f'label_join({series}, "what", " ", "service", "scope")'
     for label, name in (("postgres (.+)", "PostgreSQL $1"), ("redis (.+)", "Redis $1"), ("site all", "Users"), ("dns all", "DNS")):
         named = f'label_replace({named}, "what", "{name}", "what", "{label}")'
@@ -47,7 +47,7 @@ def costs() -> list[Json]:
     calm, no_share = words({"-1": ("-", CALM)}), words({"-1": ("-", "text")})
 
     def cost(series: str) -> Query:
-        """-1 where there was none: without any value the column would be gone."""
+        """Uses -1 for a service without a value, because Grafana drops a column that has no values."""
         return Query(f"{what(series)} or {what(' or '.join(f'max by (service, scope) (ha_service_up{{{m}}})' for m in all_))} * 0 - 1")
 
     return [
@@ -155,7 +155,7 @@ def details() -> list[Json]:
 
 
 def overdue() -> str:
-    """Drills whose last success is too long ago, or that never succeeded."""
+    """Returns the drills whose last success is too old, or that never succeeded."""
     allowed = "max by (drill) (backup_drill_age_objective_seconds)"
     last = "max by (drill) (backup_drill_last_success_timestamp_seconds)"
     return f"{allowed} < time() - {last} or {allowed} unless {last}"

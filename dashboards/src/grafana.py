@@ -1,4 +1,4 @@
-"""Grafana's classic dashboards (schemaVersion 39) as Python: panels, queries, and where they stand."""
+"""Builds Grafana's classic dashboards (schemaVersion 39): panels, queries and layout."""
 import dataclasses
 import zlib
 from typing import Any
@@ -6,10 +6,10 @@ from typing import Any
 Json = dict[str, Any]
 
 DATA_SOURCE: Json = {"type": "prometheus", "uid": "${datasource}"}
-# What a colour says. A word stands beside it always. White letters can be read on the darker green, at night, too.
+# Each colour has one meaning and always comes with a word. White text is legible on the darker green, even at night.
 GREEN, RED, ORANGE, YELLOW, BLUE, PURPLE, GREY = "semi-dark-green", "red", "orange", "yellow", "blue", "purple", "#808080"
 WORKS, BROKEN, EVENT, LEADS, UNKNOWN = GREEN, RED, ORANGE, BLUE, PURPLE
-# Of a cell among many: what is well needs no colour, so that the eye finds what is not.
+# A healthy table cell has no colour, so that the unhealthy cells stand out.
 CALM = "transparent"
 
 
@@ -29,7 +29,7 @@ def words(values: dict[str, tuple[str, str]]) -> list[Json]:
 
 
 def limits(base: str, *steps: tuple[float, str]) -> Json:
-    """The colour `base`, and from each value on another one. The base is also the colour of no data."""
+    """Returns thresholds that start with the colour `base` and change at each step. `base` is also the colour of no data."""
     return {"mode": "absolute", "steps": [
         {"value": None, "color": base}, *({"value": value, "color": color} for value, color in steps)]}
 
@@ -75,9 +75,12 @@ def tiles(title: str, about: str, size: tuple[int, int], queries: list[Query], n
           unit: str = "none", decimals: int | None = None, mappings: list[Json] | None = None,
           thresholds: Json | None = None, links: list[Json] | None = None, name: bool = True, letters: int,
           solid: bool = True) -> Json:
-    """One tile a series, as it is now; `solid`: all of it has the colour, not only the text. `nothing` is what stands there
-    without any. `letters`: their size in pixels. Grafana's own follows from the longest word, so that all tiles shrink
-    with one, and a wide word is cut."""
+    """Returns a panel with one tile for each series, which shows its current value.
+
+    `solid` colours the whole tile instead of only the text. `nothing` is the text that appears without any series.
+    `letters` is the font size in pixels. Grafana's automatic size depends on the longest word, so one tile would shrink
+    all others, and a wide word would be cut off.
+    """
     defaults: Json = {"unit": unit, "noValue": nothing, "color": {"mode": "thresholds"},
                       "thresholds": thresholds or limits(GREY), "mappings": mappings or [], "links": links or []}
     if decimals is not None:
@@ -99,7 +102,7 @@ def bars(title: str, about: str, size: tuple[int, int], queries: list[Query], un
 
 def timeline(title: str, about: str, size: tuple[int, int], queries: list[Query], mappings: list[Json], *,
              legend: bool = True, value: str = "auto", links: list[Json] | None = None) -> Json:
-    """One row a series: a bar for as long as the value stays the same, and a hole where there is none."""
+    """Returns a panel with one row for each series. A bar lasts while the value is constant; missing data leave a gap."""
     return _panel("state-timeline", title, about, size, _targets(queries, over_time=True), {
         "mergeValues": True, "showValue": value, "alignValue": "left", "rowHeight": 0.85,
         "legend": {"showLegend": legend, "displayMode": "list", "placement": "bottom"},
@@ -111,15 +114,15 @@ def timeline(title: str, about: str, size: tuple[int, int], queries: list[Query]
 def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], unit: str, *,
           largest: float | None = None, stacked: bool = False, logarithmic: bool = False,
           links: list[Json] | None = None, nothing: str = "no data") -> Json:
-    """Lines from 0 up. A query with a colour is a limit: it is dashed."""
+    """Returns a line graph whose axis starts at 0. A query with a colour is a limit, and is drawn dashed."""
     defaults: Json = {
         "unit": unit, "noValue": nothing, "min": 0, "color": {"mode": "palette-classic"},
         "thresholds": limits(GREEN), "links": links or [],
         "custom": {"drawStyle": "line", "lineWidth": 1, "fillOpacity": 30 if stacked else 0, "showPoints": "auto",
                    "spanNulls": False, "stacking": {"mode": "normal" if stacked else "none", "group": "A"}}}
-    if logarithmic:  # so that a short and a long one are both read from it
+    if logarithmic:  # This scale keeps both short and long durations readable.
         defaults["custom"]["scaleDistribution"] = {"type": "symlog", "log": 10, "linearThreshold": 1}
-        defaults["mappings"] = [{"type": "value", "options": {"-1": {"text": " ", "index": 0}}}]  # a mark below the axis
+        defaults["mappings"] = [{"type": "value", "options": {"-1": {"text": " ", "index": 0}}}]  # Hides the tick label -1.
     if largest is not None:
         defaults["max"] = largest
     overrides = _colors(queries)
@@ -132,7 +135,7 @@ def graph(title: str, about: str, size: tuple[int, int], queries: list[Query], u
 
 @dataclasses.dataclass(frozen=True)
 class Column:
-    """A column of a table: its field in the data (a label, or "Value #A"), and how it looks."""
+    """A column of a table: its field in the data (a label, or "Value #A"), and its formatting."""
     field: str
     heading: str
     width: int | None = None
@@ -141,7 +144,7 @@ class Column:
     mappings: list[Json] | None = None
     thresholds: Json | None = None
     links: list[Json] | None = None
-    solid: bool = True  # colours fill the cell, not only the text
+    solid: bool = True  # The colour fills the cell, not only the text.
 
 
 def _cell(column: Column) -> Json:
@@ -151,16 +154,16 @@ def _cell(column: Column) -> Json:
         if value is not None and value != "":
             properties.append({"id": name, "value": value})
 
-    put("unit", column.unit or ("none" if column.thresholds else ""))  # text has no limits, so no colour either
+    put("unit", column.unit or ("none" if column.thresholds else ""))  # Thresholds cannot colour a string.
     put("decimals", column.decimals)
     put("mappings", column.mappings)
     put("thresholds", column.thresholds)
-    if column.mappings and not column.thresholds:  # what has no word has no colour, either
+    if column.mappings and not column.thresholds:  # A value without a mapping gets no colour.
         put("thresholds", limits("transparent" if column.solid else "text"))
     if column.mappings or column.thresholds:
         kind = {"type": "color-background", "mode": "basic"} if column.solid else {"type": "color-text"}
         put("custom.cellOptions", kind)
-    if column.mappings and not column.unit and not column.thresholds or column.unit.startswith("date"):  # words, not numbers
+    if column.mappings and not column.unit and not column.thresholds or column.unit.startswith("date"):  # Text is left-aligned.
         put("custom.align", "left")
     put("custom.width", column.width)
     put("links", column.links)
@@ -169,8 +172,10 @@ def _cell(column: Column) -> Json:
 
 def table(title: str, about: str, size: tuple[int, int], queries: list[Query], columns: list[Column],
           nothing: str, *, by: str = "", sort: str = "", links: list[Json] | None = None) -> Json:
-    """One row a series of the queries, or a row for each value of the label `by` that joins them. `sort`: headings, the
-    first of which counts most; one with a minus has its largest value on top."""
+    """Returns a table with one row for each series, or for each value of the label `by`, which joins the queries.
+
+    `sort` lists column headings, most significant first. A leading minus sorts that column in descending order.
+    """
     if size[0] == 24:  # With fixed widths, one column would take most of the page.
         columns = [dataclasses.replace(column, width=None) for column in columns]
     join: list[Json] = [{"id": "joinByField", "options": {"byField": by, "mode": "outer"}}] if by else []
@@ -179,7 +184,7 @@ def table(title: str, about: str, size: tuple[int, int], queries: list[Query], c
         options["sortBy"] = [{"displayName": one.removeprefix("-"), "desc": one.startswith("-")} for one in sort.split(", ")]
     panel = _panel(
         "table", title, about, size, _targets(queries, over_time=False, table=True), options,
-        # Any other unit takes a name for a number if it can, and no name for 0.
+        # Any other unit parses a name as a number where it can, and shows an empty name as 0.
         {"unit": "string", "noValue": nothing, "color": {"mode": "thresholds"}, "thresholds": limits(GREY),
          "custom": {"align": "auto", "cellOptions": {"type": "auto"}, "inspect": False, "minWidth": 60}},
         [_cell(column) for column in columns],
@@ -188,7 +193,7 @@ def table(title: str, about: str, size: tuple[int, int], queries: list[Query], c
          {"id": "organize", "options": {
              "excludeByName": {}, "indexByName": {c.field: i for i, c in enumerate(columns)},
              "renameByName": {c.field: c.heading for c in columns}}}])
-    return {**panel, "links": links or []}  # behind the title: not every cell looks like a link
+    return {**panel, "links": links or []}  # Links also appear by the title: not every cell looks like a link.
 
 
 def row(title: str) -> Json:
@@ -196,9 +201,11 @@ def row(title: str) -> Json:
 
 
 def _placed(panels: list[Json]) -> list[Json]:
-    """Panels flow from left to right, and each takes the highest free place, so two can stand beside a tall one. Their
-    ids follow the titles, so that links outlive an insertion."""
-    filled = [0] * 24  # For each column, the first free line.
+    """Places the panels from left to right, each at the highest free position, so that two fit beside a tall one.
+
+    A panel's id is derived from its title, so that links remain valid when another panel is inserted.
+    """
+    filled = [0] * 24  # This is the first free grid row of each column.
     for panel in panels:
         width, height = panel["gridPos"]["w"], panel["gridPos"]["h"]
         y, x = min((max(filled[left:left + width]), left) for left in range(24 - width + 1))
@@ -209,7 +216,7 @@ def _placed(panels: list[Json]) -> list[Json]:
 
 
 def variable(name: str, label: str, query: str) -> Json:
-    """A choice of values, of which all are chosen at first."""
+    """Returns a multi-value variable that selects All by default."""
     return {"name": name, "label": label, "type": "query", "datasource": DATA_SOURCE, "definition": query,
             "query": {"query": query, "refId": "StandardVariableQuery"}, "refresh": 2, "sort": 1, "multi": True,
             "includeAll": True, "allValue": ".+", "hide": 0, "regex": "", "options": [],
@@ -217,14 +224,14 @@ def variable(name: str, label: str, query: str) -> Json:
 
 
 def setting(name: str, query: str) -> Json:
-    """The one value that a query gives, which nobody chooses."""
+    """Returns a hidden variable that holds the single value of a query. The user cannot change it."""
     chosen = variable(name, "", query)
     del chosen["allValue"]
     return {**chosen, "multi": False, "includeAll": False, "hide": 2, "current": {}, "skipUrlSync": True}
 
 
 def annotation(name: str, color: str, expr: str, title: str, text: str) -> Json:
-    """A mark at each time (in ms) that the expression gives as its value."""
+    """Returns an annotation that marks each time (in ms) that the expression has as its value."""
     return {"name": name, "datasource": DATA_SOURCE, "enable": True, "hide": False, "iconColor": color,
             "target": {"refId": "Anno", "expr": expr, "interval": "30s"}, "useValueForTime": True,
             "titleFormat": title, "textFormat": text, "tagKeys": "service,scope"}
@@ -234,7 +241,7 @@ def dashboard(uid: str, title: str, about: str, since: str, panels: list[Json], 
               annotations: list[Json], links: list[Json]) -> Json:
     source = {"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "regex": "",
               "hide": 0, "includeAll": False, "multi": False, "refresh": 1, "options": [],
-              # Grafana's own default, not the first one by the alphabet.
+              # This selects Grafana's default data source instead of the first in alphabetical order.
               "current": {"selected": True, "text": "default", "value": "default"}}
     return {"uid": uid, "title": title, "description": about, "tags": ["sentinel-exporters"], "editable": False,
             "schemaVersion": 39, "version": 1, "refresh": "30s", "timezone": "browser", "graphTooltip": 1,

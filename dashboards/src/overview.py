@@ -1,4 +1,4 @@
-"""HA Overview: what the on-call person sees first."""
+"""HA Overview is the first dashboard that the on-call operator opens."""
 from collections.abc import Callable
 
 from grafana import (BROKEN, CALM, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
@@ -15,17 +15,17 @@ LED = f'service=~"postgres|redis", {SCOPE}'
 POSTGRES, WRITE_PORT, REDIS = (f'service="{name}", {SCOPE}' for name in ("postgres", "postgres_rw", "redis"))
 NO_SUCCESSOR, NO_REDIS_SUCCESSOR = no_successor(POSTGRES, elsewhere=True), no_successor(REDIS, elsewhere=False)
 WAKES = 'priority=~"P0|P1"'
-# Those of component "site" that say that users are not served: a lost site that others stand in for is none of them.
+# These alerts of component "site" mean that users are not served. A lost site that other sites replace does not count.
 USERS_SUFFER = 'alertname=~"SitesDown|SiteClientsNotServed|SiteRequestsFail|SiteFailoverOverdue"'
 CONDITION = words({"0": ("DOWN", BROKEN), "1": ("DEGRADED", ORANGE), "2": ("UP", WORKS), "-1": ("UNKNOWN", UNKNOWN)})
 
 
 def answer() -> list[Json]:
-    """Is anything wrong, what is worst, since when, and what to do."""
+    """Returns the panels that show the most urgent problems, their duration and their runbooks."""
     about = ("pg_cluster", "master_name", "pihole", "backup", "drill", "member", "node", "target_site", "resolver",
              "job", "instance", "mountpoint")
     labels = ", ".join(f'"{label}"' for label in about)
-    # What is down before its alert says so has the same runbook. Behind the name: what it is about.
+    # An outage whose alert has not fired yet links to that alert's runbook. The label `about` names what is affected.
     early = " or ".join(
         f"""label_replace(label_replace(label_replace({down}, "alertname", "{runbook}", "", ""),
             "component", "{component}", "", ""), "about", "{name}", "scope", "(.+)")"""
@@ -37,7 +37,7 @@ def answer() -> list[Json]:
             ("PiholesDown", "dns", "dns", down_for('service="dns", scope="all"'))))
 
     def since(alerts: str) -> str:
-        """For how long. An alert on all of a kind names none: then it is about the component."""
+        """Returns each alert's age. An alert on all services of a kind names no target, so `about` is then its component."""
         return f"""label_replace(label_join(label_join(time() - ALERTS_FOR_STATE and ignoring (alertstate) {alerts},
             "about", " ", {labels}), "both", "|", "about", "component"), "about", "$1", "both", " *[|](.+)")"""
 
@@ -74,7 +74,7 @@ def services() -> list[Json]:
         {fresh("backup_deadline_timestamp_seconds")}"""
 
     def never_down(state: str) -> str:
-        """One site of two is down, or a backup has failed: users do not notice."""
+        """Reports down as degraded, because users do not notice a failed backup or the loss of one site of two."""
         return f"clamp_max(({state}) * 2 + 1, 1)"
 
     databases = works(f'service=~"postgres|postgres_rw", {SCOPE}', "service, scope")
@@ -110,7 +110,7 @@ def sites() -> list[Json]:
 
 
 def prospects() -> list[Json]:
-    """The leader of each service, and what would follow if it failed now."""
+    """Returns the panels that show the leader of each service, and the impact if it failed now."""
     users = 'service="site", scope="all"'
 
     def whole(series: str) -> str:
@@ -167,7 +167,7 @@ def parts() -> list[Json]:
         table("DNS health", """The state of each Pi-hole, and how long it has lasted. Red: its clients cannot resolve names,
               or see ads. Open its runbook under Active alerts.""", (12, 5),
               [Query(pihole_states()),
-               # Of what is unknown: since it was last heard of.
+               # For an unknown state, the duration is the time since the last sample.
                Query(f"""min by (pihole) ({ago(fresh('pihole_state_since_timestamp_seconds'))})
                      or time() - max by (pihole) (max_over_time(timestamp(pihole_state{{state="ok"}})[1d:1m]))""")],
               [Column("pihole", "Pi-hole"), Column("state", "State", mappings=PIHOLE),

@@ -1,46 +1,47 @@
-"""What the dashboards ask in the same way: is it so now, can anybody tell, who leads, how long has it been down.
+"""PromQL expressions that the dashboards share: current state, unknown state, leaders and outage durations.
 
-A value of -1 stands for "nobody can tell". What was watched within the last day is never left out: if its
-exporter is gone, it is unknown. Two exporters that watch the same count as one: `max by (labels of the legend)`.
-boards.py adds the user's selector and the chosen environments to each query, and replaces KEPT with the kept labels.
+A value of -1 means unknown. A target that was monitored within the last day is never omitted: if its exporter is gone,
+its state is unknown. Two exporters that monitor the same target count once: `max by (labels of the legend)`. boards.py
+adds the user's selector and the chosen environments to each query, and replaces KEPT with the kept labels.
 """
 
 SCOPE = 'scope=~"$scope"'
 CLUSTER = 'pg_cluster=~"$scope"'
 MASTER = 'master_name=~"$scope"'
 OURS = 'component=~"postgres|redis|dns|backup|site|node"'  # An installation's own alerts may have a priority, too.
-ROWS = 4  # for each kind of service in a panel that shows several kinds
+ROWS = 4  # A panel that shows several kinds of service has this many rows for each kind.
 
 
 def fresh(series: str) -> str:
-    """Without what is older than 90 s, as in the alert rules: of a federated site that is gone, the last
-    samples stay for 5 minutes."""
+    """Drops samples older than 90 s, as the alert rules do. When a federated site is lost, its last samples would
+    otherwise remain for 5 minutes."""
     return f"({series} and time() - timestamp({series}) < 90)"
 
 
 def ago(series: str) -> str:
-    """How long ago a time of an exporter was, by the clock that took it. Old exporters do not show theirs."""
+    """Returns the age of an exporter's timestamp by that exporter's own clock. Old exporters do not export their clock,
+    so Prometheus' clock is used for them."""
     clock = "max by (KEPT, job, instance) (sentinel_exporter_time_seconds)"
     return f"({clock} - on (KEPT, job, instance) group_right () {series} or time() - {series})"
 
 
 def watched(series: str, by: str, value: int = -1) -> str:
-    """The value, for all that was there within the last day."""
+    """Returns `value` for every series that existed within the last day."""
     return f"max by ({by}) (max_over_time({series}[1d:1m])) * 0 + {value}".replace("+ -", "- ")
 
 
 def now_or_unknown(series: str, by: str) -> str:
-    """The value now, or -1."""
+    """Returns the current value, or -1 if there is none."""
     return f"max by ({by}) ({fresh(series)}) or {watched(series, by)}"
 
 
 def newest(series: str, by: str) -> str:
-    """The value now, or the last one of the day."""
+    """Returns the current value, or else the last one within a day."""
     return f"(max by ({by}) ({fresh(series)}) or max by ({by}) (last_over_time({series}[1d:1m])))"
 
 
 def pace(counter: str) -> str:
-    """How much a second it grows. Without the second half that goes on for minutes after its exporter has died."""
+    """Returns the rate per second. Without the freshness check, the rate would persist for minutes after its exporter stops."""
     return f"(rate({counter}[5m]) and {fresh(counter)})"
 
 
@@ -50,13 +51,13 @@ def _up(match: str, by: str) -> str:
 
 
 def works(match: str, by: str) -> str:
-    """1: the service works, 0: it does not, -1: nobody can tell."""
+    """Returns 1 if the service is up, 0 if it is down, and -1 if its state is unknown."""
     return f"{_up(match, by)} or {watched(f'ha_look_interval_seconds{{{match}}}', by)}"
 
 
 def leads(match: str) -> str:
-    """A series for each server that leads, with its name and site as the label `leader`. That is NOBODY by fresh
-    evidence alone, and UNKNOWN without any."""
+    """Returns a series for each leader, with its name and site in the label `leader`. The label is NONE only if fresh
+    samples show that there is no leader, and UNKNOWN if there are no fresh samples."""
     by = "service, scope"
     active = fresh(f"ha_active{{{match}}}")
     leader = f"max by ({by}, holder) ({active}) == 1"
@@ -69,8 +70,12 @@ def leads(match: str) -> str:
 
 
 def down_for(match: str) -> str:
-    """Seconds of the outages that all who look agree on: behind a cut link one sees outages that users do not. Until the
-    last scrape, by the exporter's own measure: its clock may be wrong. Old exporters say only since when."""
+    """Returns the duration in seconds of each open outage that all exporters agree on. An exporter behind a broken link
+    sees outages that do not affect users.
+
+    The duration runs until the last scrape. The exporter measures it, because its clock may differ from Prometheus'.
+    Old exporters report only the start time.
+    """
     by = "service, scope"
     start = f"ha_open_outage_start_timestamp_seconds{{{match}}}"
     seconds = f"{fresh(f'ha_open_outage_seconds{{{match}}}')} or timestamp({start}) - {fresh(start)}"
@@ -78,8 +83,8 @@ def down_for(match: str) -> str:
 
 
 def history(match: str) -> str:
-    """1 and 0 as it was at each point. 2: it works, but an outage of less than a minute has ended since the point
-    before. That may have been between two scrapes, so it stays for a minute more."""
+    """Returns 1 (up) or 0 (down) at each step, or 2 if the service is up but an outage of less than a minute has ended
+    since the previous step. Such an outage may fall between two scrapes, so the 2 lasts one more minute."""
     by = "service, scope"
     up = _up(match, by)
     end, seconds = f"ha_last_outage_end_timestamp_seconds{{{match}}}", f"ha_last_outage_seconds{{{match}}}"
@@ -88,7 +93,7 @@ def history(match: str) -> str:
 
 
 def notable(series: str, match: str) -> str:
-    """Of each kind the few that were away last within the time range: more names than that lie over each other."""
+    """Keeps the few services of each kind that were down most recently within the time range. More names would overlap."""
     def at_end(name: str) -> str:
         return f"ha_{name}{{{match}}} @ end()"
 
@@ -99,20 +104,21 @@ def notable(series: str, match: str) -> str:
 
 
 def history_of_kind(match: str) -> str:
-    """As `history`, in one row however many there are: the worst of them."""
+    """Works like `history`, but returns one row with the worst state of all services of a kind."""
     each = history(match)
     return f"min by (service) ({each}) == 0 or max by (service) ({each})"
 
 
 def pihole_states() -> str:
-    """A series for each Pi-hole, with its state as a label: unknown if nobody can tell."""
+    """Returns a series for each Pi-hole with its state as a label. The state is "unknown" without fresh samples."""
     state = fresh("pihole_state")
     return f"""max by (pihole, state) ({state}) == 1 or label_replace(
       {watched('pihole_state{state="ok"}', "pihole")} unless on (pihole) {state}, "state", "unknown", "", "")"""
 
 
 def _takes_leader(match: str) -> str:
-    """What takes the leader away if it fails: itself, and its site. Only where there are others."""
+    """Returns the failures that would remove the leader: that of the server itself, and that of its site. Each is
+    included only if another server or site exists."""
     by = "service, scope"
     servers = f"max by ({by}, holder) ({fresh(f'ha_active{{{match}}}')})"
     places = f"max by ({by}, holder, target_site) (ha_holder_info{{{match}}})"
@@ -122,8 +128,8 @@ def _takes_leader(match: str) -> str:
 
 
 def without_leader(match: str) -> str:
-    """What follows if the leader fails, or all of its site, by what the exporters say. 1: nobody takes over, 2: somebody
-    must promote another, 3: another takes over by itself, -1: nobody can tell. Nothing while the service is down."""
+    """Returns the impact that the exporters predict if the leader or its whole site fails. 1: no failover is possible,
+    2: manual failover, 3: automatic failover, -1: unknown. There is no result while the service is down."""
     by = "service, scope"
 
     def then(after: str) -> str:
@@ -134,22 +140,25 @@ def without_leader(match: str) -> str:
 
 
 def lost_without_leader(match: str) -> str:
-    """Seconds of writes that would be lost then. -2: somebody takes over, and nobody can tell."""
+    """Returns the seconds of writes that such a failure would lose, or -2 if a failover is possible but its loss is unknown."""
     by, follows = "service, scope, gone", without_leader(match)
     lost = fresh(f'ha_without_lost_seconds{{{match}, by!="machine"}}')
     return f"(max by ({by}) ({lost}) and on ({by}) {follows} > 1 or ({follows} > 1) * 0 - 2)"
 
 
 def nothing_to_say(match: str) -> str:
-    """Services of which `without_leader` says nothing. 0: down already, -1: nobody can tell."""
+    """Returns the services for which `without_leader` has no result. 0: the service is already down, -1: unknown."""
     by = "service, scope"
     state = works(match, by)
     return f"(({state}) == 0 or ({state}) * 0 - 1 unless on ({by}) {fresh(f'ha_without{{{match}}}')})"
 
 
 def no_successor(match: str, elsewhere: bool) -> str:
-    """Has a result if a leader works that nobody would follow by itself. The alerts on that come later. `elsewhere`: on another
-    site somebody promotes a server by hand, which is meant so for a leader that is alone on its own."""
+    """Has a result if a leader is up but has no automatic failover. The alerts for this condition fire later.
+
+    With `elsewhere`, a manual failover to another site is accepted as intended if the leader is the only server on its
+    site.
+    """
     by = "service, scope"
     places = f"max by ({by}, holder, target_site) (ha_holder_info{{{match}}})"
     itself = f"""({without_leader(match)} and on ({by}, gone)
@@ -161,26 +170,29 @@ def no_successor(match: str, elsewhere: bool) -> str:
 
 
 def objective(service: str, kind: str, label: str) -> str:
-    """The objective (rto, rpo) of each scope, under the label by which the exporter names that scope elsewhere."""
+    """Returns the objective (rto or rpo) of each scope, under the label that names the scope in the exporter's other series."""
     series = f'ha_{kind}_objective_seconds{{service="{service}"}}'
     return f'max by ({label}) (label_replace({series}, "{label}", "$1", "scope", "(.+)"))'
 
 
 def longest_outage(match: str) -> str:
-    """Seconds of the longest outage that ended within the range, or is open. What lasted less than a minute until
-    the next one counts only by that."""
+    """Returns the seconds of the longest outage that ended within the range or is still open. If the next outage ends
+    less than a minute later, only that one may be counted."""
     by = "service, scope"
     outage = f"ha_last_outage_seconds{{{match}}}"
     end = f"ha_last_outage_end_timestamp_seconds{{{match}}}"
     recent = f"({outage} and {end} * 1000 >= $__from)"
-    # The subquery looks at whole minutes: what is known now counts beside it.
+    # The subquery is evaluated only at whole minutes, so the current value is added separately.
     return f"""max by ({by}) (max_over_time({recent}[$__range:1m]) or label_replace({recent}, "as_of", "now", "", "")
       or label_replace({down_for(match)}, "as_of", "open", "", ""))"""
 
 
 def changes(series: str, labels: str = "") -> str:
-    """A series of the ten newest changes of each service, by the label `change`. Each exporter counts its own, so
-    only the one that knows most of them is heard; and if none is left, what the last one said."""
+    """Returns a series for each of the ten newest leader changes of each service, identified by the label `change`.
+
+    Each exporter numbers the changes independently, so only the exporter that knows the most changes is used. If no
+    exporter is left, the last samples of the last one are used.
+    """
     def ring(name: str) -> str:
         now, alive = f"{name}{{{SCOPE}}}", "ha_look_interval_seconds"
         last_seen = f"max by (job, instance) (max_over_time(timestamp({alive})[1d:5m]))"
@@ -194,7 +206,7 @@ def changes(series: str, labels: str = "") -> str:
 
 
 def called(series: str, word: str, label: str) -> str:
-    """The series with a label `what`, which names the service in words: "PostgreSQL orders"."""
+    """Adds the label `what` with the display name of the service, such as "PostgreSQL orders"."""
     return f'label_replace({series}, "what", "{word} $1", "{label}", "(.+)")'
 
 
@@ -203,13 +215,14 @@ def firing(match: str) -> str:
 
 
 def soon(match: str) -> str:
-    """Alerts that fire unless it is over within their patience."""
+    """Returns the pending alerts, which fire unless their condition ends within their `for` duration."""
     return fresh(f'ALERTS{{alertstate="pending", {OURS}, {match}}}')
 
 
 def condition(state: str, alarms: str, partly: str = "") -> str:
-    """One number for all services of a kind. 0: one is down, -1: nobody can tell, 1: all work, but one of `alarms` wakes
-    somebody, or `partly` has a result; 2: all is well. `state` is as of `works`."""
+    """Returns one value for all services of a kind. 0: one is down. -1: one is unknown. 1: all are up, but one of
+    `alarms` fires as P0 or P1, or `partly` has a result. 2: all are healthy. `state` has the values that `works`
+    returns."""
     impaired = f"count({partly}) * 0 + 1 or " if partly else ""
     alarmed = firing(f'priority=~"P0|P1", {alarms}')
     return f"""min(({state}) == 0) or min(({state}) == -1)

@@ -1,7 +1,7 @@
-"""What the three dashboards have in common: words for states, links, variables, marks."""
+"""Definitions that the three dashboards share: value mappings for states, links, variables and annotations."""
 from grafana import (BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Json, annotation, link, setting, words)
 
-# alerts/links.yml says where the runbooks are published.
+# alerts/links.yml defines where the runbooks are published.
 RUNBOOKS = "${runbooks}runbooks"
 HERE = "${__url_time_range}&${scope:queryparam}"
 TO_FAILOVER = link("Failover", f"/d/sentinel-failover?{HERE}")
