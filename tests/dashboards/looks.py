@@ -1,4 +1,4 @@
-"""What a reader of a dashboard sees: its queries as Grafana asks them, and its tiles as words and colours."""
+"""Models what a dashboard displays: runs its queries as Grafana does, and maps the results to texts and colours."""
 import re
 
 # The variables for the kept labels, with All chosen.
@@ -9,26 +9,26 @@ SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
 def span_of(board):
-    """Seconds that the board shows at first."""
+    """Returns the dashboard's default time range in seconds."""
     number, unit = re.fullmatch(r"now-(\d+)([smhd])", board["time"]["from"]).groups()
     return int(number) * SECONDS[unit]
 
 
 def asked(query, at, span, step, scope):
-    """The expression without variables."""
+    """Returns the expression with its variables substituted."""
     values = {"__interval_ms": step * 1000, "__interval": f"{step}s", "__range_s": span, "__range": f"{span}s",
               "__from": int((at - span) * 1000), "__to": int(at * 1000), "scope": scope} | ENVIRONMENT
     return re.sub(r"\$(\w+)", lambda m: str(values.get(m[1], m[0])), query["expr"])
 
 
 def step_of(panel, span, width=WIDTH):
-    """Seconds between two points: one for a pixel at most, and no less than a scrape interval."""
+    """Returns the query step in seconds: at most one point per pixel, and at least one scrape interval."""
     pixels = width * panel["gridPos"]["w"] / 24
     return next(step for step in STEPS if step >= max(15, span / pixels))
 
 
 def ask(server, panel, query, at, span, scope=".+", width=WIDTH):
-    """The series of one query of a panel that ends at `at`."""
+    """Runs one query of a panel for the time range that ends at `at`, and returns its series."""
     step = step_of(panel, span, width)
     expr = asked(query, at, span, step, scope)
     if query["instant"]:
@@ -41,7 +41,7 @@ def name_of(query, labels):
 
 
 def shown(panel, query, value):
-    """The text and the colour of a tile."""
+    """Returns the text and the colour of a tile."""
     defaults, text, color = panel["fieldConfig"]["defaults"], f"{float(value):g}", None
     for step in defaults["thresholds"]["steps"]:
         if step["value"] is None or float(value) >= step["value"]:
@@ -56,7 +56,7 @@ def shown(panel, query, value):
 
 
 def tiles(server, panel, at, span, scope=".+"):
-    """Name of each tile to its text and colour. A name that comes twice is a fault of the panel."""
+    """Maps the name of each tile to its text and colour. A duplicate name is a fault of the panel."""
     found = {}
     for query in panel["targets"]:
         for labels, values in ask(server, panel, query, at, span, scope):
@@ -68,8 +68,8 @@ def tiles(server, panel, at, span, scope=".+"):
 
 
 def rows(server, panel, at, span, scope=".+"):
-    """A table that is joined by a label: each row to the texts of its cells, by their headings. A row that comes twice is
-    told with both texts, as two rows stand there."""
+    """Maps each row of a table that is joined by a label to the texts of its cells, by column heading. A duplicate row
+    is reported with both texts, because Grafana would show two rows."""
     steps = {step["id"]: step["options"] for step in panel["transformations"]}
     by, headings = steps["joinByField"]["byField"], steps["organize"]["renameByName"]
     mappings = {override["matcher"]["options"]: {text: to for one in prop["value"] for text, to in one["options"].items()}

@@ -1,4 +1,4 @@
-"""Faults as people make them. Each must be noticed by the check that it names."""
+"""Typical mistakes to inject into the dashboards. Each must be detected by the check whose message it names."""
 import truth
 
 TOLD = {title for _, panels in truth.TILES.values() for title in panels} | truth.ROWS.keys()
@@ -44,7 +44,7 @@ def twin(all_, panel):
     all_["panels"].append({**panel, "gridPos": {"x": 0, "y": 900, "w": 1, "h": 1}})
 
 
-# What was done wrong: panel, how, and what is said of it.
+# For each mistake: the panel, the function that injects it, and text that the reported fault must contain.
 FAULTS = {
     "a metric that was renamed": ("Service status", edit("ha_service_up", "ha_service_ok"), "no exporter has"),
     "a missing bracket": ("Service status", edit("min by (service) (", "min by (service) "), "parse error"),

@@ -1,4 +1,4 @@
-"""A Prometheus on the loopback with given samples, and what it answers."""
+"""Runs a Prometheus with given samples on the loopback interface, and queries it."""
 import contextlib
 import json
 import socket
@@ -9,11 +9,11 @@ import urllib.parse
 import urllib.request
 
 
-OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # the environment may name a proxy
+OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # Ignores any proxy in the environment.
 
 
 def written(samples, moments, shift):
-    """Lines of OpenMetrics: the samples of (name, labels, value) at each moment, `shift` seconds later."""
+    """Yields an OpenMetrics line for each (name, labels, value) at each moment, with `shift` seconds added to its time."""
     for name, labels, value in samples:
         head = f"{name}{{{labels}}}" if isinstance(labels, str) else "%s{%s}" % (
             name, ",".join(f'{key}="{text}"' for key, text in labels.items()))
@@ -29,7 +29,7 @@ def store(lines, folder):
     with text.open("w") as file:
         file.writelines(lines)
         file.write("# EOF\n")
-    # One block for all: promtool reads the whole text again for each.
+    # All samples go into one block, because promtool rereads the whole input for each block.
     subprocess.run(["promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=486h", text, folder],
                    check=True, stdout=subprocess.DEVNULL)
     text.unlink()
@@ -49,7 +49,7 @@ class Prometheus:
             raise ValueError(json.load(error).get("error", str(error))) from None
 
     def series(self, expr, at, start=None, step=None):
-        """The series as (labels, [(time, value)]): at one moment, or from `start` on."""
+        """Returns the series as (labels, [(time, value)]), from an instant query or, with `start`, from a range query."""
         if start is None:
             data = self.get("query", query=expr, time=at, stats="all")
         else:
@@ -62,9 +62,12 @@ class Prometheus:
 
 @contextlib.contextmanager
 def serving(folder, lookback="5m"):
-    """Prometheus with the blocks in `folder`, for as long as the context lasts. Blocks cannot say that a series has
-    ended. With the usual `lookback` its last sample stays for 5 minutes, as of a federated site that is gone; with a
-    scrape interval it goes at once, as when Prometheus scrapes by itself."""
+    """Runs Prometheus with the blocks in `folder` until the context exits.
+
+    Imported blocks have no staleness markers. With the default `lookback`, the last sample of a series remains for 5
+    minutes, as it does for a lost federated site. With a `lookback` of one scrape interval it disappears at once, as it
+    does when Prometheus scrapes the target directly.
+    """
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         address = "127.0.0.1:%d" % free.getsockname()[1]
@@ -80,7 +83,7 @@ def serving(folder, lookback="5m"):
             try:
                 OPENER.open(f"http://{address}/-/ready", timeout=5).close()
                 break
-            except OSError:  # refused, or not ready
+            except OSError:  # The connection was refused, or Prometheus is not ready.
                 if process.poll() is not None or time.monotonic() > deadline:
                     raise RuntimeError(f"Prometheus did not start: {(folder.parent / 'log').read_text()}") from None
                 time.sleep(0.05)

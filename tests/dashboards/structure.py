@@ -1,4 +1,4 @@
-"""What can be seen in a dashboard without data: faults in its structure, and metrics that nobody exports."""
+"""Static checks of a dashboard, which need no data: structural faults, and metrics that no exporter provides."""
 import pathlib
 import re
 import sys
@@ -9,7 +9,7 @@ from rules import metrics_of  # noqa: E402
 
 # The alerts link to these, and to the variable `scope`.
 UIDS = ["sentinel-ha-overview", "sentinel-failover", "sentinel-component-health"]
-# Series of others: Prometheus itself, its rules, and node_exporter.
+# These series come from Prometheus itself, its rules, and node_exporter.
 OTHERS = {"up", "ALERTS", "ALERTS_FOR_STATE", "sentinel:links", "month:seconds", "month:budget_seconds", "month:target_ratio",
           "prometheus_build_info", "node_filesystem_avail_bytes",
           "node_filesystem_size_bytes", "node_memory_MemAvailable_bytes", "node_memory_MemTotal_bytes"}
@@ -23,17 +23,17 @@ ONE_MOMENT = ("stat", "bargauge", "table")
 LONG_ENOUGH = ("5m", "10m", "1h")
 VARIABLE = re.compile(r"\$\{?([a-zA-Z_]\w*)")
 BUILT_IN = re.compile(r"__\w+")
-# The names of somebody's servers: they differ in every set-up, and are chosen by $scope alone.
+# Server names differ in every installation, so a query may select them only through $scope.
 OWN_NAME = re.compile(r'\b(target_site|pg_cluster|master_name|member|node|pihole|backup|check|resolver|holder)=~?"(?!\$)\w')
-# A word has the same colour everywhere, so that both say the same.
+# A status word has the same colour everywhere, so that word and colour always agree.
 COLOURS = {"UNKNOWN": "purple", "DOWN": "red", "NO": "red", "FAILED": "red", "UP": "semi-dark-green", "AUTOMATIC": "semi-dark-green",
            "OK": "semi-dark-green"}
-# What an answer to "what do I do now" contains: a verb of doing, in the imperative.
+# A description that gives the operator a next step contains one of these imperative verbs.
 ADVICE = re.compile(r"\b(open|see|call|run|look|stop|do|bring|find|check|ask|repair|start|resume|free|replace)\b", re.I)
 
 
 def known_metrics():
-    """By METRICS.md: name to type."""
+    """Maps each metric name to its type, according to METRICS.md."""
     found = dict(STANDARD)
     for page in ROOT.glob("exporters/*/METRICS.md"):
         for name, kind in re.findall(r"^\| `(\w+)` \| (\w+) \|", page.read_text(), re.M):
@@ -44,12 +44,12 @@ def known_metrics():
 
 
 def flat(expression):
-    """Without variables, which are none of PromQL."""
+    """Replaces Grafana's variables, which are not valid PromQL."""
     return re.sub(r"\$\{?\w+(:\w+)?\}?", "1", expression)
 
 
 def ranges_of(expression):
-    """Each function that wants a counter, with its argument."""
+    """Returns each function that requires a counter, with its argument."""
     return re.findall(r"\b(rate|irate|increase)\(\s*(\w+)", expression)
 
 
@@ -136,7 +136,7 @@ def place_faults(panels):
 
 
 def variable_faults(variables):
-    """What Grafana makes of a variable when somebody opens the page for the first time, or by an old bookmark."""
+    """Reports variables that get a wrong value when a dashboard is opened for the first time or from an old bookmark."""
     for variable in variables:
         if variable["type"] == "datasource" and variable["current"].get("value") != "default":
             yield f"{variable['name']}: Grafana takes the first one by the alphabet, not its default"
@@ -145,8 +145,8 @@ def variable_faults(variables):
 
 
 def provisioning_faults(sources, providers):
-    """What the files of dashboards/provisioning would change in a Grafana that is there already. Grafana knows data sources
-    by their name, and folders of dashboards by the name of the provider."""
+    """Reports what the files in dashboards/provisioning would change in an existing Grafana. Grafana identifies data
+    sources by their name, and dashboard folders by the name of the provider."""
     for source in sources["datasources"]:
         if source["name"].lower() in ("prometheus", "default") or source.get("isDefault"):
             yield f"data source {source['name']}: it would take the place of one that is there"
@@ -158,7 +158,7 @@ def provisioning_faults(sources, providers):
 
 
 def faults(board):
-    """Each fault as one line."""
+    """Yields each fault of the dashboard as one line."""
     name, panels = board.get("uid"), board["panels"]
     metrics = known_metrics()
     variables = {variable["name"] for variable in board["templating"]["list"]}

@@ -1,12 +1,12 @@
-"""Moments of the story, and what the tiles must say then, whoever is asked and however often he scrapes."""
-from story import (BACKUP_FAILS, DATABASE_FAILS, EXPORTERS_DIE, FILTER_BREAKS, LEADER_MOVES, MINUTE, NOON, PIHOLES_DIE,
-                   R1, R2, R3, REDIS_FAILS, SITE_FAILS, STANDBY_FREEZES)
+"""The expected contents of the panels at moments of the scenario, for any number of exporters and any scrape interval."""
+from scenario import (BACKUP_FAILS, DATABASE_FAILS, EXPORTERS_DIE, FILTER_BREAKS, LEADER_MOVES, MINUTE, NOON, PIHOLES_DIE,
+                      R1, R2, R3, REDIS_FAILS, SITE_FAILS, STANDBY_FREEZES)
 
 WELL = {"Users": "UP", "Sites": "UP", "DNS": "UP", "PostgreSQL": "UP", "Redis": "UP", "Backups": "UP"}
 
 
 def leaders( postgres, redis, write_port="UP"):
-    """Who leads: the service works where somebody does."""
+    """Returns the expected rows of the table of leaders. A service is up if it has a leader."""
     def cells(leader):
         return {"Status": {"NONE": "DOWN", "UNKNOWN": "UNKNOWN"}.get(leader, "UP"), "Leader": leader}
     return {"PostgreSQL billing": {**cells(postgres), "Write port": write_port},
@@ -14,7 +14,7 @@ def leaders( postgres, redis, write_port="UP"):
 
 
 def prospects(rows):
-    """If the leader died now, or its site: whether somebody takes over, and what he lacks."""
+    """Returns the expected rows for a failure of the leader or its site: the kind of failover, and the data loss."""
     return {row: {"Failover": takes_over, "Data loss": lost} for row, (takes_over, lost) in rows.items()}
 
 
@@ -22,7 +22,7 @@ USERS = {"Users without north": ("AUTOMATIC", "0")}
 REDIS = {f"sessions without {R1}": ("AUTOMATIC", "0.01"), "sessions without north": ("MANUAL", "0.01")}
 WELL_LED = {"billing without ada": ("AUTOMATIC", "0.02"), "billing without north": ("MANUAL", "0.6")}
 
-# At each moment: panel to its tiles by name, or to the cells of its rows.
+# For each moment, this maps a panel to its tiles by name, or to the cells of its rows.
 TILES = {
     "all is well": (NOON + 18 * MINUTE, {
         "Overall status": {"worst alert": "OK"}, "Service status": WELL,
@@ -32,12 +32,12 @@ TILES = {
         "Redis Sentinel": {"sessions": {"Sentinels up": "3", "Eligible replicas": "2", "Announced masters": "1"}},
         "Failover readiness": prospects({**USERS, **REDIS, **WELL_LED})}),
     "the leader of PostgreSQL is dead": (DATABASE_FAILS + 65, {
-        "Overall status": {"worst alert": "DOWN"},  # before its alert fires
+        "Overall status": {"worst alert": "DOWN"},  # The alert has not fired yet.
         "Service status": {**WELL, "PostgreSQL": "DOWN"}, "Active database primary": leaders("NONE", f"{R1} (north)", "DOWN"),
         "RTO and RPO": {"PostgreSQL billing": {"Status": "DOWN"}, "Redis sessions": {"Status": "UP"}, "Users": {}, "DNS": {}},
         "Failover readiness": prospects({**USERS, **REDIS, "billing": ("DOWN", "-")})}),
     "two minutes after a failover of PostgreSQL": (DATABASE_FAILS + 200, {
-        "Overall status": {"worst alert": "DEGRADED"},  # it works, and nobody could take over once more
+        "Overall status": {"worst alert": "DEGRADED"},  # The service is up, but has no further automatic failover.
         "Service status": {**WELL, "PostgreSQL": "DEGRADED"}, "Active database primary": leaders("bob (north)", f"{R1} (north)"),
         "Downtime budget left this month": {"Users": "1", "DNS": "1", "PostgreSQL": "0.970131", "Redis": "1"},
         "Availability this month": {"PostgreSQL billing": {"Planned": "0", "Downtime": "80", "Budget left": "2598.4"},
@@ -67,7 +67,7 @@ TILES = {
     "two minutes after the other site took over": (LEADER_MOVES + 140, {
         "Overall status": {"worst alert": "P0"},
         "Site status": {"north": {"Status": "DOWN", "Traffic": "standby"}, "south": {"Status": "UP", "Traffic": "active"}},
-        # Users do not notice, and nobody could take over once more.
+        # Users are unaffected, but no further failover is possible.
         "Service status": {**{name: "DEGRADED" for name in WELL}, "Users": "UP", "DNS": "UP"},
         "Active database primary": leaders("cleo (south)", f"{R3} (south)")}),
     "two Pi-holes of three are dead": (PIHOLES_DIE + 4 * MINUTE, {
@@ -77,14 +77,14 @@ TILES = {
         "Overall status": {"worst alert": "P1"}, "Service status": {**WELL, "PostgreSQL": "DEGRADED", "Backups": "DEGRADED"}}),
 }
 
-# What is left when the link of an alert has chosen one scope: nothing of others, and no alarm about them.
+# When an alert's link selects one scope, the panels show neither other scopes nor warnings about them.
 CHOSEN = "sessions"
 TILES_OF_CHOSEN = {
     "Service status": {name: "UP" for name in WELL if name != "PostgreSQL"},
     "Failover readiness": prospects({**USERS, **REDIS}),
     "Active database primary": {"Redis sessions": {"Leader": f"{R1} (north)"}}}
 
-# How many rows a table has at a moment.
+# This is the expected number of rows of a table at each moment.
 ROWS = {"Active alerts": {"all is well": 0, "the leader of PostgreSQL is dead": 1, "two minutes after a failover of PostgreSQL": 1,
                        "a backup has failed": 2, "exporters are dead": 3, "a site is lost": 3},
         "Failover events": {"all is well": 0, "two minutes after a failover of Redis": 2, "exporters are dead": 2,

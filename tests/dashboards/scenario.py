@@ -1,8 +1,8 @@
-"""A day of two sites, as their exporters would have told it: failovers, a lost site, a Pi-hole that does not filter.
+"""Synthetic exporter metrics for one day of two sites, with failovers, a lost site and a Pi-hole that does not filter.
 
-All names differ from those of the demo and of the golden pages, from which only names and labels of metrics come.
-A story is a list of series: each has a value, or a function that gives one for every second of the day. None: no
-sample.
+Only the metric names and label names come from the golden pages. The names of servers and sites differ from those of
+the demo and of the golden pages. The scenario is a list of series. Each has a constant value, or a function that
+returns the value for any second of the day. None means that there is no sample.
 """
 import re
 
@@ -11,25 +11,25 @@ from structure import ROOT, known_metrics
 MINUTE, HOUR, DAY = 60, 3600, 86400
 NORTH, SOUTH = "north", "south"
 
-# What happens, and when. From NOON to EVENING it is also told at the other pace.
+# These are the times of the events. The period from NOON to EVENING is also tested at the other scrape interval.
 NOON, EVENING = 12 * HOUR, 15 * HOUR + 20 * MINUTE
-DATABASE_FAILS = NOON + 20 * MINUTE         # ada dies, bob takes over after 80 s
-REDIS_FAILS = NOON + 40 * MINUTE            # its replica takes over after 4 s
-FILTER_BREAKS = NOON + 55 * MINUTE          # ns2 answers and blocks nothing, for 20 minutes
-BACKUP_FAILS = NOON + 65 * MINUTE           # the dump of the ledger ends half-way
-EXPORTERS_DIE = NOON + 80 * MINUTE          # all that watch PostgreSQL or the Pi-holes, for 10 minutes
-SITE_FAILS = NOON + 110 * MINUTE            # all of the north, for 50 minutes
+DATABASE_FAILS = NOON + 20 * MINUTE         # ada fails, and bob is promoted after 80 s.
+REDIS_FAILS = NOON + 40 * MINUTE            # The replica is promoted after 4 s.
+FILTER_BREAKS = NOON + 55 * MINUTE          # ns2 responds but blocks nothing for 20 minutes.
+BACKUP_FAILS = NOON + 65 * MINUTE           # The dump of the ledger stops half-way.
+EXPORTERS_DIE = NOON + 80 * MINUTE          # The PostgreSQL and Pi-hole exporters are down for 10 minutes.
+SITE_FAILS = NOON + 110 * MINUTE            # The whole north site is down for 50 minutes.
 USERS_MOVE, LEADER_MOVES = SITE_FAILS + 150, SITE_FAILS + 240
 SITE_RETURNS = SITE_FAILS + 50 * MINUTE
-PIHOLES_DIE = SITE_RETURNS + 10 * MINUTE    # ns2 and ns3, for 10 minutes
-STANDBY_FREEZES = PIHOLES_DIE + 15 * MINUTE  # bob receives no WAL, for 10 minutes
+PIHOLES_DIE = SITE_RETURNS + 10 * MINUTE    # ns2 and ns3 are down for 10 minutes.
+STANDBY_FREEZES = PIHOLES_DIE + 15 * MINUTE  # bob receives no WAL for 10 minutes.
 FAILBACK = 18 * HOUR
-BAD_EVENING = 21 * HOUR                     # whatever else can go wrong, until the end of the day
+BAD_EVENING = 21 * HOUR                     # All remaining faults last from then until the end of the day.
 
 MEMBERS = {"ada": NORTH, "bob": NORTH, "cleo": SOUTH}
 NODES = {"10.20.0.1:6379": NORTH, "10.20.0.2:6379": NORTH, "10.30.0.1:6379": SOUTH}
 R1, R2, R3 = NODES
-RESOLVERS = {"office": 20, "phones": 95}    # how late they follow the record
+RESOLVERS = {"office": 20, "phones": 95}    # Each follows a change of the DNS record this many seconds late.
 PIHOLES = ("ns1", "ns2", "ns3")
 
 
@@ -70,7 +70,7 @@ PORTS = {"postgres-ha": 10061, "redis-sentinel": 10062, "pihole": 10063, "backup
 
 
 def holder(key, t):
-    """Who has the role at that time; "" in an outage."""
+    """Returns the active member at time `t`, or "" during an outage."""
     if any(within(t, start, seconds) for start, seconds in OUTAGES[key]) and key[0] != "site":
         return ""
     now = CHANGES[key][0][1]
@@ -80,14 +80,14 @@ def holder(key, t):
 
 
 def held(key, name, t):
-    """For how many seconds `name` has had the role until then."""
+    """Returns the seconds for which `name` has been the active member up to time `t`."""
     turns = [(0, CHANGES[key][0][1])] + [(at, to) for at, _, to, _, _ in CHANGES[key]]
     ends = [at for at, _ in turns[1:]] + [DAY]
     return sum(min(t, end) - start for (start, who), end in zip(turns, ends) if who == name and start < t)
 
 
 def services():
-    """The ha_* series."""
+    """Yields the ha_* series."""
     for (service, scope), outages in OUTAGES.items():
         labels = {"service": service, "scope": scope}
 
@@ -120,7 +120,7 @@ def services():
         yield "ha_last_failover_timestamp_seconds", labels, lambda t, c=all_changes: stamp(
             max((change[0] for change in c if change[0] <= t), default=None))
         for index, (at, old, new, kind, lost) in enumerate(all_changes):
-            # Each later one moves it on by one.
+            # Each later change increases this change's `seq` by one.
             for seq, start in enumerate(change[0] for change in all_changes[index:]):
                 end = ([change[0] for change in all_changes[index:]] + [DAY])[seq + 1]
 
@@ -137,7 +137,7 @@ def services():
 
 
 def plugs():
-    """What the exporters say would follow without the leader, or without its site: alive are those that answer now."""
+    """Yields the predicted impact of losing a server or a site. A server counts as alive if it responds at that time."""
     def alive(key, name, t):
         if key[0] == "postgres":
             return member_state(name, t) in ("primary", "standby")
@@ -151,7 +151,7 @@ def plugs():
             return "works"
         left = [name for name in where if name not in gone and alive(key, name, t)]
         at_home = [name for name in left if where[name] == where[leader]]
-        # Patroni promotes on its own site alone, and Sentinels need a majority.
+        # Patroni fails over only within its own site, and Sentinels need a majority.
         return "down" if not left else "takes_over" if at_home or key[0] == "site" or (
             key[0] == "redis" and len(gone) == 1) else "by_hand"
 
@@ -315,7 +315,7 @@ def backups():
     for drill, rows in (("ledger-restore", 4), ("database-failover", 0), ("site-failover", None)):
         labels = {"drill": drill}
         yield "backup_drill_age_objective_seconds", labels, 35 * DAY
-        if rows is None:  # never tried
+        if rows is None:  # This drill has never run.
             continue
         yield "backup_drill_successes_in_row", labels, rows
         yield "backup_drill_success", labels, int(rows > 0)
@@ -342,7 +342,7 @@ def sites():
 
 
 def exporters():
-    """What each exporter says of itself."""
+    """Yields the metrics that each exporter reports about itself."""
     yield "sentinel_exporter_collector_success", {"collector": "look", "target": "a"}, 1
     yield "sentinel_exporter_collector_success", {"collector": "look", "target": "b"}, lambda t: int(not site_down(t, NORTH))
     yield "sentinel_exporter_collector_last_success_timestamp_seconds", {"collector": "look", "target": "b"}, stamp(SITE_FAILS)
@@ -353,7 +353,7 @@ def exporters():
 
 
 def month():
-    """What alerts/month.yml records: the day is the first of its month."""
+    """Yields the series that alerts/month.yml records. The day is the first of its month."""
     yield "month:target_ratio", {}, 0.999
     for service, scope in (("site", "all"), ("dns", "all"), ("postgres", "billing"), ("redis", "sessions")):
         def down(t, key=(service, scope), planned=False):
@@ -367,7 +367,7 @@ def month():
 
 
 def standard_series():
-    """PostgreSQL as /probe serves it, and Redis as redis_exporter does, without the label of its master."""
+    """Yields PostgreSQL series as /probe serves them, and Redis series as redis_exporter does, without a master label."""
     for member, site in MEMBERS.items():
         labels = {"job": "postgres", "instance": f"billing/{member}", "pg_cluster": "billing", "datname": "app"}
         for name, rate in (("xact_commit", 50), ("xact_rollback", 1), ("blks_hit", 9900), ("blks_read", 100)):
@@ -381,7 +381,7 @@ def standard_series():
 
 
 def machines():
-    """Prometheus, its alerts, and node_exporter: with job and instance."""
+    """Yields the series of Prometheus, its alerts and node_exporter, which need no further job or instance label."""
     for site in (NORTH, SOUTH):
         def alive(value, site=site):
             return lambda t: None if site_down(t, site) else value
@@ -414,7 +414,7 @@ def machines():
         yield "ALERTS_FOR_STATE", labels, lambda t, s=start, d=seconds: stamp(s) if within(t, s, d) else None
 
 
-BASE = 1_767_225_600  # the day of the story begins; a multiple of a day
+BASE = 1_767_225_600  # The scenario's day begins at this Unix time, which is a multiple of a day.
 
 
 def stamp(t):
@@ -428,14 +428,14 @@ def job_of(name, labels):
 
 
 def golden_pages():
-    """Every sample of the real pages: job, name, labels as text, value."""
+    """Yields every sample of the golden pages as (job, name, labels as text, value)."""
     for page in sorted((ROOT / "tests/golden").glob("*.prom")):
         for name, labels, value in re.findall(r"^([a-z]\w*)(?:\{(.*)\})? (\S+)$", page.read_text(), re.M):
             yield page.stem, name, labels, value
 
 
 def label_names():
-    """By the golden pages: which labels a metric has."""
+    """Returns the label names of each metric according to the golden pages."""
     names = {}
     for _, name, labels, _ in golden_pages():
         names.setdefault(name, set(re.findall(r'(\w+)="', labels)))
@@ -443,7 +443,7 @@ def label_names():
 
 
 def told(watchers):
-    """The whole story as (name, labels, value), each seen by the exporters of the sites in `watchers`."""
+    """Yields all series as (name, labels, value), as reported by the exporters of each site in `watchers`."""
     known, allowed = known_metrics(), label_names()
     for source in (services, plugs, postgres, redis, dns, backups, sites):
         for name, labels, value in source():
