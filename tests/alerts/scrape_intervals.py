@@ -1,10 +1,11 @@
 #!/usr/bin/python3 -B
-"""The same tests at the other scrape interval: 15 s becomes a minute, Prometheus' default, and a minute 15 s.
+"""Converts rule tests to the other scrape interval: 15 s becomes one minute (Prometheus' default), and the
+reverse.
 
-Of the series it keeps what scrapes at that interval would have seen, and asks for the same alerts with the same
-labels. One scrape a minute sees everything up to 45 s later, so that an alert may come and go that much later;
-the values in its texts differ then, and are not compared. Tests in steps of 5 minutes are about hours, to which
-both intervals are one: they are left out.
+A converted test keeps the samples that scrapes at that interval would have collected, and expects the same
+alerts with the same labels. One scrape a minute sees each change up to 45 s later, so an alert may start and
+end that much later. The values in its annotations then differ, and are not compared. Tests with an interval of
+5 minutes are omitted, because they cover hours, where the two intervals make no difference.
 """
 import re
 
@@ -19,7 +20,7 @@ def seconds(text):
 
 
 def expanded(values):
-    """Promtool's notation as a list: numbers, None where a sample is missing, and "stale"."""
+    """Expands promtool's notation into a list of numbers, None for a missing sample, and "stale"."""
     items = []
     for word in values.split():
         if missing := re.fullmatch(r"_(?:x(\d+))?", word):
@@ -33,7 +34,8 @@ def expanded(values):
 
 
 def seen_at(pace, interval, values):
-    """What scrapes every `pace` seconds find; the next one marks a series that has ended as stale."""
+    """Resamples the values for one scrape every `pace` seconds. The scrape after a series ends marks it as
+    stale."""
     items, seen, ended = expanded(values) + [None] * (pace // interval), [], False
     for at in range(0, len(items) * interval, pace):
         for item in items[max(0, (at - pace) // interval + 1):at // interval + 1]:
@@ -45,13 +47,14 @@ def seen_at(pace, interval, values):
 
 
 def of_those(expression, labels):
-    """The expression, of ALERTS with these labels alone."""
+    """Restricts each ALERTS selector in the expression to these labels."""
     matchers = "".join(f',{label}="{value}"' for label, value in labels.items())
     return re.sub(r"(ALERTS\{[^}]*)\}", lambda found: found[1] + matchers + "}", expression)
 
 
 def questions(at, expression, expected, late):
-    """What is expected comes at most `late` seconds later, and nothing else is there at that time."""
+    """Yields checks that each expected alert appears at most `late` seconds after `at`, and that no other alert
+    is present at `at`."""
     ours = [of_those(expression, labels) for labels in expected]
     yield {"eval_time": f"{at}s", "expr": f"{expression} unless ({' or '.join(ours)})"}
     for labels, one in zip(expected, ours):
@@ -82,8 +85,8 @@ def asked(test, late):
 
 
 def at_other_pace(text):
-    """A file of tests at the other interval, or None if it has none to tell."""
-    file = yaml.load(text, Loader=yaml.BaseLoader)  # which leaves 0x40 as it is
+    """Returns the test file converted to the other interval, or a false value if it has no test to convert."""
+    file = yaml.load(text, Loader=yaml.BaseLoader)  # This loader does not read 0x40 as a number.
     tests = []
     for test in file["tests"]:
         interval = seconds(test["interval"])
