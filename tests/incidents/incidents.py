@@ -8,7 +8,10 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 
 class Page(NamedTuple):
-    """What is sent, and words in its text. Of a P0: the patience of its rule, and when something was broken."""
+    """An expected page: its alert, and words that its text contains.
+
+    For a P0, `patience` is the seconds that the rule waits before it fires, and `fault` is the time of the failure.
+    """
     alert: str
     words: str
     patience: Optional[float] = None
@@ -16,8 +19,11 @@ class Page(NamedTuple):
 
 
 class Part(NamedTuple):
-    """One recording of an incident: of which folder, how much later it begins, and up to when it is played; then all stays
-    as it is. `without`: the beginning of series that are left out. `more`: series that are always 1."""
+    """One recording of an incident, from `folder`.
+
+    It starts `later` seconds into the incident and is replayed up to `until`. After that, all values stay constant.
+    Series that start with `without` are omitted. `more` is an additional series whose value is always 1.
+    """
     folder: str
     later: float = 0
     until: float = float("inf")
@@ -25,7 +31,7 @@ class Part(NamedTuple):
     more: str = "none"
 
 
-# The lab has one etcd for both sites, which lives on. And the exporter of Redis was not told of sites.
+# The lab's two sites share one etcd, which survives the failure. The Redis exporter was not configured with sites.
 LOST = Part("lost-site", without="postgres_ha_etcd_", more=(
     'redis_sentinel_node_site_info{master_name="mymaster",node="127.0.0.1:29905",target_site="on-premise"}'))
 SITE_DOWN = Page("SiteDown", "on-premise: down", 15)
@@ -43,12 +49,13 @@ EXPECTED = {
     "piholes-down": [Page("PiholesDown", "pihole2 pihole3")],
     "exporters-stopped": [Page("", "pihole: no exporter responds. site-probe: no exporter responds")],
     "backup-failed": [BACKUP_FAILED],
-    # Nobody takes over the databases by himself: who was told that users are sent elsewhere would go back to bed.
+    # The databases have no automatic failover, so they page too. If the only page reported that users are sent to the other
+    # site, the operator would take no action.
     "lost-site": [SITE_DOWN, PROMOTE, NO_MASTER],
     "lost-site-for-good": [SITE_DOWN, PROMOTE, NO_MASTER],
-    # What has nothing to do with the site is told all the same.
+    # Failures that are unrelated to the site still page.
     "lost-site-and-more": [SITE_DOWN, PROMOTE, NO_MASTER, BACKUP_FAILED, Page("PiholesDown", "pihole2 pihole3")],
-    # The database on that site is alive, and loses its standby.
+    # The database on that site stays up, but loses its standby.
     "site-and-standby": [SITE_DOWN, Page("PostgresNoFailoverCandidate", "no standby on site on-premise can be promoted")],
     "site-and-redis": [SITE_DOWN],
     "site-back": [SITE_DOWN],
@@ -57,7 +64,7 @@ EXPECTED = {
     "both-sites-one-back": [Page("SitesDown", "No site serves the public name", 15)],
     "second-site-lost": [SITE_DOWN, Page("SitesDown", "No site serves the public name", 15, 240)],
 }
-# Without inhibit rules, where each critical alert pages. The other incidents send the same pages as above.
+# Without inhibit rules, each critical alert pages. Incidents that PLAIN_ROUTE omits send the same pages as above.
 SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "PostgresNoLeader", "RedisNoMaster"]
 PLAIN_ROUTE = {
     "etcd-majority-lost": ["PostgresNoLeader", "SiteDown"],
@@ -66,7 +73,7 @@ PLAIN_ROUTE = {
     "lost-site-for-good": SITE_LOST,
     "lost-site-and-more": [*SITE_LOST, "PostgresDataLost", "BackupFailed", "PiholesDown"],
 }
-# Those that are more, or less, than the recording of their name.
+# These incidents combine several recordings, or use only a part of one.
 PARTS = {
     "lost-site": [LOST],
     "lost-site-for-good": [LOST._replace(until=110)],
@@ -80,7 +87,7 @@ SEQUENCES = {"lost-site-for-good", "lost-site-and-more", "site-and-standby", "si
 
 
 class Recording:
-    """What an exporter showed until then, by seconds since the fault."""
+    """The metrics that an exporter served during an incident, indexed by seconds since the fault."""
 
     def __init__(self, path: pathlib.Path, part: Part = Part("")) -> None:
         self.later, self.end_s, self.times = part.later, 0.0, list[float]()
@@ -103,8 +110,8 @@ class Recording:
                 page[part.more] = 1
 
     def at(self, since_fault: float, fault: float, pace: float = 1) -> dict[str, float]:
-        """The series at that time, on a clock that shows `fault` at the fault and runs `pace` times slower than the incident.
-        Series that only describe the passage of time are not recorded, and are added here."""
+        """Returns the series at `since_fault`, on a clock that reads `fault` at the fault and runs `pace` times slower
+        than the incident. Series that only track the passage of time are not recorded, and are added here."""
         fault, since_fault = fault + self.later / pace, since_fault - self.later
         now, shown = fault + since_fault / pace, {}
         for series, value in self.pages[max(0, bisect.bisect(self.times, since_fault) - 1)].items():
@@ -121,11 +128,11 @@ class Recording:
         return shown
 
     def show(self, fault: float, pace: float) -> str:
-        """The exporter's page now, in a world that is so much faster."""
+        """Returns the exporter's current metrics page, for a replay that runs `pace` times as fast as the incident."""
         return "".join(f"{series} {value!r}\n" for series, value in self.at((time.time() - fault) * pace, fault, pace).items())
 
 
 def recordings_of(incident: str) -> dict[str, Recording]:
-    """By exporter."""
+    """Returns the recordings of the incident by exporter."""
     return {path.stem: Recording(path, part) for part in PARTS.get(incident, [Part(incident)])
             for path in sorted((HERE / "recorded" / part.folder).glob("*.txt"))}

@@ -1,4 +1,5 @@
-"""The kinds of Prometheus installation in which the incidents are played. The committed rules must page alike in all."""
+"""The kinds of Prometheus installation in which the incidents are replayed. The committed rules must send the same
+pages in all of them."""
 from typing import Iterator, NamedTuple
 
 from incidents import EXPECTED, Page
@@ -10,7 +11,7 @@ class Target(NamedTuple):
     """How Prometheus scrapes an exporter. "{}" in a label stands for the exporter's name."""
     labels: dict[str, str]
     honor_labels: bool = False
-    healthy: bool = False  # It keeps showing the page from before the fault.
+    healthy: bool = False  # A healthy target keeps serving the metrics from before the fault.
 
     def labels_of(self, exporter: str) -> dict[str, str]:
         labels = {"job": exporter, "instance": "10.0.0.9:10060"} | self.labels
@@ -38,7 +39,7 @@ INSTALLATIONS = {
 
 
 def foreign_series() -> Iterator[tuple[str, float]]:
-    """Kubelets whose series differ only in metrics_path, and machines with full disks that are none of the suite's business."""
+    """Yields kubelet series that differ only in metrics_path, and full disks on machines that the suite does not monitor."""
     for number in range(FOREIGN_TARGETS):
         instance = f'instance="10.200.{number // 250}.{number % 250}:10250"'
         for path in ("/metrics", "/metrics/probes"):
@@ -48,8 +49,8 @@ def foreign_series() -> Iterator[tuple[str, float]]:
 
 
 def wrong_pages(incident: str, installation: Installation, pages: list[tuple[str, str]]) -> list[str]:
-    """pages: the alert and the text of each. Returns how they differ from those that the incident must send."""
-    # An alert on the installation itself is sent once for each exporter at most, and may be held back by an outage.
+    """Returns how `pages`, given as (alert, text), differ from the pages that the incident must send."""
+    # An alert about the installation itself is sent at most once for each exporter, and an outage may inhibit it.
     left = [(alert, text) for alert, text in pages if not any(alert == page.alert for page in installation.more_pages)]
     wrong = []
     for page in EXPECTED[incident]:
