@@ -1,5 +1,5 @@
-# Every tests/fuzz/LIBRARY/NAME_fuzz.cc uses that library only. With FUZZ each is a libFuzzer program; else those of a
-# library are one plain program, which replays their corpora and the recordings in tests/exporters/LIBRARY/fixtures.
+# Each tests/fuzz/LIBRARY/NAME_fuzz.cc uses only that library. With FUZZ, each is a libFuzzer program. Otherwise one
+# plain program per library replays their corpora and the recordings in tests/exporters/LIBRARY/fixtures.
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES ON RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */)
 foreach(library ${folders})
   file(GLOB sources CONFIGURE_DEPENDS ${library}/*_fuzz.cc)
@@ -18,7 +18,7 @@ foreach(library ${folders})
       target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
       continue()
     endif()
-    # They are compiled together, each in a namespace of its own, so all headers come before.
+    # The targets are compiled together, each in its own namespace, so all headers must be included first.
     file(STRINGS ${source} lines REGEX "^#include ")
     list(APPEND includes ${lines})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
