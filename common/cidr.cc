@@ -2,8 +2,9 @@
 
 #include <arpa/inet.h>
 
-#include <charconv>
 #include <string>
+
+#include "common/strings.h"
 
 namespace {
 
@@ -32,10 +33,8 @@ std::optional<Cidr> ParseCidr(std::string_view text) {
   if (slash == text.npos) return Cidr{*address, 128};
 
   const int address_bits = text.find(':') == text.npos ? 32 : 128;
-  const char* end = text.data() + text.size();
-  int bits = 0;
-  const auto parsed = std::from_chars(text.data() + slash + 1, end, bits);
-  if (parsed.ec != std::errc() || parsed.ptr != end || bits < 0 || bits > address_bits) return std::nullopt;
+  const int bits = ParseExact<int>(text.substr(slash + 1)).value_or(-1);
+  if (bits < 0 || bits > address_bits) return std::nullopt;
   const int prefix_bits = 128 - address_bits + bits;
   return Cidr{KeepPrefix(*address, prefix_bits), prefix_bits};
 }

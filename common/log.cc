@@ -10,6 +10,7 @@
 
 #include "common/deadline.h"
 #include "common/json_writer.h"
+#include "common/utf8.h"
 
 namespace {
 
@@ -41,11 +42,6 @@ bool NeedsQuotes(std::string_view value) {
   return value.empty();
 }
 
-std::string Value(std::string_view value) {
-  if (value.size() <= kMaxValueBytes) return std::string(value);
-  return std::string(value.substr(0, kMaxValueBytes)) + "...";
-}
-
 void AddLogfmt(std::string& line, std::string_view key, std::string_view value) {
   if (!line.empty()) line += ' ';
   for (char c : key) line += NeedsQuotes(std::string_view(&c, 1)) ? '_' : c;
@@ -70,8 +66,8 @@ std::string LogLine(LogFormat format, double unix_seconds, Level level, std::str
   };
   add("time", TimeText(unix_seconds));
   add("level", LevelName(level));
-  add("msg", Value(message));
-  for (const auto& [key, value] : fields) add(key, Value(value));
+  add("msg", Abbreviate(message, kMaxValueBytes));
+  for (const auto& [key, value] : fields) add(key, Abbreviate(value, kMaxValueBytes));
   return (format == LogFormat::kJson ? JsonValue(json).text() : line) + "\n";
 }
 

@@ -2,9 +2,16 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
+
 namespace {
 
 char AsciiLowerCharacter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+bool IsUnreserved(char c) {
+  const char lower = AsciiLowerCharacter(c);
+  return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' || c == '~';
+}
 
 }  // namespace
 
@@ -17,6 +24,10 @@ std::string AsciiLower(std::string_view text) {
 bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                     [](char x, char y) { return AsciiLowerCharacter(x) == AsciiLowerCharacter(y); });
+}
+
+bool IsVisibleAscii(std::string_view text) {
+  return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
 }
 
 std::string_view Trim(std::string_view text, std::string_view characters) {
@@ -52,4 +63,28 @@ std::string Join(const std::vector<std::string>& parts, std::string_view separat
     text += part;
   }
   return text;
+}
+
+std::string LowerHex(std::string_view bytes) {
+  std::string text;
+  for (const unsigned char byte : bytes) absl::StrAppendFormat(&text, "%02x", byte);
+  return text;
+}
+
+std::string PercentEncoded(std::string_view text, std::string_view keep) {
+  std::string encoded;
+  for (const char c : text) {
+    if (IsUnreserved(c) || keep.find(c) != keep.npos)
+      encoded += c;
+    else
+      absl::StrAppendFormat(&encoded, "%%%02X", static_cast<unsigned char>(c));
+  }
+  return encoded;
+}
+
+std::vector<char*> ArgumentPointers(const std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  for (const std::string& word : words) pointers.push_back(const_cast<char*>(word.c_str()));
+  pointers.push_back(nullptr);
+  return pointers;
 }

@@ -1,4 +1,6 @@
 #pragma once
+#include <charconv>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,17 @@ inline constexpr std::string_view kWhitespace = " \t\r\n";
 std::string AsciiLower(std::string_view text);
 bool EqualsIgnoringCase(std::string_view a, std::string_view b);
 
+// Whether there are only printable characters, and no space.
+bool IsVisibleAscii(std::string_view text);
+
+// Yields nothing unless all of `text` is one decimal number that fits into T.
+template <class T>
+std::optional<T> ParseExact(std::string_view text) {
+  T number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
 // Removes the given characters from both ends. The result points into `text`.
 std::string_view Trim(std::string_view text, std::string_view characters = kWhitespace);
 
@@ -20,3 +33,11 @@ std::vector<std::string_view> Split(std::string_view text, char separator);
 std::vector<std::string_view> SplitWords(std::string_view text, std::string_view separators = kWhitespace);
 
 std::string Join(const std::vector<std::string>& parts, std::string_view separator);
+
+std::string LowerHex(std::string_view bytes);
+
+// Writes each byte as %XX, except letters, digits, "-._~" and the characters in `keep`.
+std::string PercentEncoded(std::string_view text, std::string_view keep = "");
+
+// Returns the null-terminated array that exec() and getopt() take. It points into `words`.
+std::vector<char*> ArgumentPointers(const std::vector<std::string>& words);

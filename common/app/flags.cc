@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "common/strings.h"
 
 namespace {
 
@@ -89,9 +90,7 @@ absl::StatusOr<std::vector<std::string>> ParseCommandLine(const std::vector<std:
                                                           std::vector<Flag>& flags) {
   std::vector<std::string> arguments = {"program"};
   arguments.insert(arguments.end(), words.begin(), words.end());
-  std::vector<char*> argv;
-  for (std::string& argument : arguments) argv.push_back(argument.data());
-  argv.push_back(nullptr);
+  std::vector<char*> argv = ArgumentPointers(arguments);
   std::vector<std::string> operands;
   const absl::Status status = ParseArguments(static_cast<int>(arguments.size()), argv.data(), flags, &operands);
   if (!status.ok()) return status;

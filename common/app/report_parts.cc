@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/app/html.h"
+#include "common/strings.h"
 #include "common/utf8.h"
 
 namespace {
@@ -139,10 +140,7 @@ std::string IconUrl(Grade grade) {
                       : grade == Grade::kWarn ? "b87900' d='M4 0l4 8H0"
                       : grade == Grade::kDown ? "c4261d' d='M0 0h8v8H0"
                                               : "66737f' d='M0 3h8v2H0";
-  std::string url = "data:image/svg+xml,";
-  for (char c :
-       "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'><path fill='#" + std::string(shape) + "'/></svg>")
-    url +=
-        std::string_view(" #:<>").find(c) == std::string_view::npos ? std::string(1, c) : absl::StrFormat("%%%02X", c);
-  return url;
+  const std::string svg =
+      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'><path fill='#" + std::string(shape) + "'/></svg>";
+  return "data:image/svg+xml," + PercentEncoded(svg, "='/");
 }

@@ -25,6 +25,7 @@
 #include "common/app/service_page.h"
 #include "common/json_writer.h"
 #include "common/log.h"
+#include "common/strings.h"
 
 using namespace std::chrono_literals;
 
@@ -51,18 +52,8 @@ Deadline ScrapeDeadline(const HttpRequest& request) {
   return Deadline::In(ScrapeTimeout(request.scrape_timeout, kScrapeTimeout));
 }
 
-std::vector<std::string> Lines(const std::string& text) {
-  std::vector<std::string> lines;
-  for (std::size_t at = 0; at < text.size();) {
-    std::size_t end = std::min(text.find('\n', at), text.size());
-    lines.push_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return lines;
-}
-
 void LogLines(Level level, std::string_view message, const std::string& lines) {
-  for (auto& line : Lines(lines)) Log(level, message, {{"error", line}});
+  for (auto line : SplitWords(lines, "\n")) Log(level, message, {{"error", std::string(line)}});
 }
 
 // What the status page tells as what happened, when it becomes true.
@@ -240,7 +231,7 @@ ExporterState Running::OwnState(const Now& now) {
   const Configured configured = configured_.With([](Configured& c) { return c; });
   ExporterState state{exporter_.name, LongVersion(), options_.metrics_path, scraper_.States(),
                       configured.since_unix_seconds, {}};
-  for (auto& error : Lines(configured.errors)) state.troubles.emplace_back("Configuration", error);
+  for (auto error : SplitWords(configured.errors, "\n")) state.troubles.emplace_back("Configuration", error);
   if (!configured.errors.empty())
     state.troubles.emplace_back("Configuration", "The new configuration was rejected " + AgoText(configured.rejected_unix_seconds, now) +
                                                      ". The old one remains in use.");

@@ -177,15 +177,6 @@ std::string WithLineFeeds(std::string_view saved) {
   return text;
 }
 
-std::vector<std::string_view> LinesOf(std::string_view text) {
-  std::vector<std::string_view> lines;
-  for (std::size_t at = 0, end = 0; at <= text.size(); at = end + 1) {
-    end = std::min(text.find('\n', at), text.size());
-    lines.push_back(text.substr(at, end - at));
-  }
-  return lines;
-}
-
 // Gives up on the document: `what` is the only error it has.
 void Break(ConfigDocument& document, int line, int column, const std::string& what) {
   document.root = std::make_shared<ConfigNode>();
@@ -238,7 +229,7 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
     return document;
   }
   const std::string text = WithLineFeeds(saved);
-  const std::vector<std::string_view> lines = LinesOf(text);
+  const std::vector<std::string_view> lines = Split(text, '\n');
   try {
     std::istringstream stream{text};
     YAML::Parser parser(stream);

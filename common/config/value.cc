@@ -2,13 +2,13 @@
 #include <stdlib.h>
 
 #include <algorithm>
-#include <charconv>
 #include <numeric>
 
 #include "absl/strings/str_format.h"
 
 #include "common/config/config.h"
 #include "common/config/document.h"
+#include "common/strings.h"
 #include "common/utf8.h"
 
 namespace config_internal {
@@ -116,10 +116,7 @@ std::string Shown(std::string_view text) {
 }
 
 absl::StatusOr<double> ParseNumber(std::string_view text) {
-  double number = 0;
-  const char* end = text.data() + text.size();
-  auto [at, error] = std::from_chars(text.data(), end, number);
-  if (error == std::errc() && at == end && isfinite(number)) return number;
+  if (const auto number = ParseExact<double>(text); number && isfinite(*number)) return *number;
   return absl::InvalidArgumentError("not a number: " + Shown(text));
 }
 

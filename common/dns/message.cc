@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/dns/wire.h"
+#include "common/strings.h"
 #include "common/utf8.h"
 
 namespace {
@@ -153,16 +154,10 @@ DnsQuestion ReadQuestion(DnsReader& r) {
   return question;
 }
 
-bool SameName(std::string_view a, std::string_view b) {
-  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [&](char x, char y) { return lower(x) == lower(y); });
-}
-
 // The first CNAME of the name; null if it has none.
 const DnsRecord* AliasOf(const std::string& name, const DnsMessage& message) {
   for (auto& r : message.answers)
-    if (r.type == DnsType::kCname && SameName(r.name, name)) return &r;
+    if (r.type == DnsType::kCname && EqualsIgnoringCase(r.name, name)) return &r;
   return nullptr;
 }
 
@@ -193,7 +188,7 @@ DnsChain FollowDnsChain(const DnsMessage& message) {
   DnsType type = message.question->type;
   std::string name = message.question->name;
   auto ends_here = [&](const DnsRecord& r) {
-    return (r.type == type || type == DnsType::kAny) && SameName(r.name, name);
+    return (r.type == type || type == DnsType::kAny) && EqualsIgnoringCase(r.name, name);
   };
   while (chain.aliases.size() < message.answers.size()) {
     std::copy_if(message.answers.begin(), message.answers.end(),

@@ -4,6 +4,7 @@
 
 #include "common/dns/message.h"
 #include "common/dns/wire.h"
+#include "common/strings.h"
 
 namespace {
 
@@ -36,10 +37,8 @@ std::string DnsTypeName(DnsType type) {
 }
 
 std::optional<DnsType> ParseDnsType(std::string_view name) {
-  std::string upper(name);
-  for (char& c : upper) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
   for (auto& e : kTypes)
-    if (e.name == upper) return static_cast<DnsType>(e.number);
+    if (EqualsIgnoringCase(e.name, name)) return static_cast<DnsType>(e.number);
   return std::nullopt;
 }
 

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 #include "common/http/server.h"
@@ -8,11 +7,6 @@
 namespace {
 
 constexpr double kMinTimeoutSeconds = 0.001, kMaxTimeoutSeconds = 3600;
-
-bool ParseDouble(std::string_view s, double& value) {
-  auto [end, error] = std::from_chars(s.data(), s.data() + s.size(), value);
-  return error == std::errc() && end == s.data() + s.size();
-}
 
 // One element of a header like "text/plain; version=0.0.4; q=0.5, */*;q=0.1" (RFC 9110, 12.4.2).
 struct Choice {
@@ -29,8 +23,8 @@ Choice ParseChoice(std::string_view element) {
     std::string_view value = Trim(parts[i].substr(std::min(equals + 1, parts[i].size())));
     if (EqualsIgnoringCase(key, "version")) choice.version = value;
     if (!EqualsIgnoringCase(key, "q")) continue;
-    bool valid = ParseDouble(value, choice.quality) && choice.quality >= 0 && choice.quality <= 1;
-    if (!valid) choice.quality = 0;
+    const double quality = ParseExact<double>(value).value_or(0);
+    choice.quality = quality >= 0 && quality <= 1 ? quality : 0;
   }
   return choice;
 }
@@ -57,8 +51,7 @@ bool IsText(const Choice& c) {
 }  // namespace
 
 Duration ScrapeTimeout(std::string_view header, Duration or_else) {
-  double seconds = 0;
-  if (!ParseDouble(Trim(header), seconds)) return or_else;
+  const double seconds = ParseExact<double>(Trim(header)).value_or(0);
   if (!(seconds >= kMinTimeoutSeconds && seconds <= kMaxTimeoutSeconds)) return or_else;
   return FromSeconds(seconds - std::min(0.5, seconds / 10));
 }

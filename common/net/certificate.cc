@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "absl/strings/str_format.h"
+#include "common/strings.h"
 #include "openssl/ssl.h"
 #include "openssl/x509v3.h"
 
@@ -45,10 +46,8 @@ double FirstEnd(const STACK_OF(X509) * chain, double end) {
   return end;
 }
 
-std::string LowerHex(const unsigned char* bytes, std::size_t size) {
-  std::string text;
-  for (std::size_t i = 0; i < size; ++i) text += absl::StrFormat("%02x", bytes[i]);
-  return text;
+std::string HexOf(const unsigned char* bytes, std::size_t size) {
+  return LowerHex({reinterpret_cast<const char*>(bytes), size});
 }
 
 std::string DistinguishedName(const X509_NAME* name) {
@@ -83,11 +82,11 @@ PeerCertificate Describe(X509* own, const STACK_OF(X509) * chain) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
   X509_digest(own, EVP_sha256(), digest, &size);
-  c.fingerprint = LowerHex(digest, size);
+  c.fingerprint = HexOf(digest, size);
   c.subject = DistinguishedName(X509_get_subject_name(own));
   c.issuer = DistinguishedName(X509_get_issuer_name(own));
   const ASN1_INTEGER* serial = X509_get0_serialNumber(own);
-  c.serial_number = LowerHex(ASN1_STRING_get0_data(serial), static_cast<std::size_t>(ASN1_STRING_length(serial)));
+  c.serial_number = HexOf(ASN1_STRING_get0_data(serial), static_cast<std::size_t>(ASN1_STRING_length(serial)));
   c.dns_names = DnsNames(own);
   return c;
 }

@@ -14,6 +14,7 @@
 #include <system_error>
 #include <thread>
 
+#include "common/cidr.h"
 #include "common/descriptor.h"
 #include "common/guarded.h"
 #include "common/host_port.h"
@@ -216,11 +217,7 @@ bool HasRoute(const std::string& host) {
   return last.empty() || std::any_of(last.begin(), last.end(), HasRouteTo);
 }
 
-bool IsNumeric(const std::string& host) {
-  in6_addr address;
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
+bool IsNumeric(const std::string& host) { return ParseIpAddress(host).has_value(); }
 
 void InvalidateAddress(const std::string& host) {
   if (host.empty() || host.find('\0') != host.npos || IsNumeric(host)) return;

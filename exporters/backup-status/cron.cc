@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <map>
 #include <optional>
@@ -32,18 +31,11 @@ const std::map<std::string, std::string> kShort = {
     {"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"}, {"@monthly", "0 0 1 * *"}, {"@weekly", "0 0 * * 0"},
     {"@daily", "0 0 * * *"},  {"@midnight", "0 0 * * *"}, {"@hourly", "0 * * * *"}};
 
-std::optional<int> Number(std::string_view text) {
-  int n = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size() || text.empty()) return std::nullopt;
-  return n;
-}
-
 std::optional<int> Value(std::string text, const Range& range) {
   text = AsciiLower(text);
   auto name = std::find(range.names.begin(), range.names.end(), text);
   if (name != range.names.end()) return range.first + static_cast<int>(name - range.names.begin());
-  auto n = Number(text);
+  auto n = ParseExact<int>(text);
   return n && *n >= range.first && *n <= range.last ? n : std::nullopt;
 }
 
@@ -52,7 +44,7 @@ template <std::size_t N>
 bool SetItem(const std::string& item, const Range& range, std::bitset<N>& bits) {
   const std::size_t slash = item.find('/'), dash = item.find('-');
   const std::string span = item.substr(0, slash);
-  auto step = slash == item.npos ? 1 : Number(std::string_view(item).substr(slash + 1));
+  auto step = slash == item.npos ? 1 : ParseExact<int>(std::string_view(item).substr(slash + 1));
   if (!step || *step < 1) return false;
   std::optional<int> first = range.first, last = range.last;
   if (span != "*") {

@@ -13,8 +13,7 @@ struct PgbackrestBackup {
   std::string type{};  // full, diff, incr
   int repo = 1;
   double start = 0, stop = 0;
-  double repo_bytes = 0;  // What this backup added to the repository.
-  double database_bytes = 0;
+  double repo_bytes = 0;                // What this backup added to the repository.
   bool damaged = false;                 // It has pages with wrong checksums.
   std::string first_wal{}, last_wal{};  // The segments in which it begins and ends.
 };

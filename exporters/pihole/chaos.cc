@@ -1,7 +1,8 @@
 #include "exporters/pihole/chaos.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "common/strings.h"
 
 namespace {
 
@@ -22,16 +23,10 @@ constexpr Counter kCounters[] = {
     {"cachesize.bind", &ChaosCounters::cache_size},
 };
 
-bool IsPlain(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < '\x7f'; });
-}
-
 // The whole text as a number that is not negative.
 std::optional<long long> ToNumber(std::string_view text) {
-  long long number = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size() || number < 0) return {};
-  return number;
+  const auto number = ParseExact<long long>(text);
+  return number >= 0 ? number : std::nullopt;
 }
 
 // The strings of the TXT record that the answer is; none if it is no such answer.
@@ -67,7 +62,7 @@ std::optional<UpstreamCounters> ParseServersBind(std::string_view text) {
   auto sent = ToNumber(text.substr(first + 1, second - first - 1));
   auto failed = ToNumber(text.substr(second + 1));
   if (hash == upstream.npos || hash == 0 || !ToNumber(upstream.substr(hash + 1)) ||
-      !IsPlain(upstream) || !sent || !failed)
+      !IsVisibleAscii(upstream) || !sent || !failed)
     return {};
   return UpstreamCounters{std::string(upstream), *sent, *failed};
 }
@@ -98,7 +93,7 @@ ChaosCounters TakeChaosAnswers(const std::vector<DnsOutcome>& outcomes) {
   if (!all) return counters;
   auto version = TextsOf(outcomes[i]);
   if (version.size() == 1 && !version[0].empty() && version[0].size() <= kMaxText &&
-      IsPlain(version[0]))
+      IsVisibleAscii(version[0]))
     counters.version = version[0];
   return counters;
 }

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <iterator>
 #include <sstream>
 #include <utility>
+
+#include "common/strings.h"
 
 namespace {
 
@@ -177,11 +178,7 @@ bool DeclinesOptions(const std::string& message) {
 }
 
 std::optional<double> ToNumber(const std::optional<std::string>& field) {
-  if (!field) return std::nullopt;
-  double v = 0;
-  auto [end, error] = std::from_chars(field->data(), field->data() + field->size(), v);
-  if (error != std::errc() || end != field->data() + field->size()) return std::nullopt;
-  return v;
+  return field ? ParseExact<double>(*field) : std::nullopt;
 }
 
 std::vector<long long> ToIntegers(const std::string& text) {
@@ -192,9 +189,5 @@ std::vector<long long> ToIntegers(const std::string& text) {
 }
 
 std::optional<long long> ToInteger(const std::optional<std::string>& field) {
-  if (!field) return std::nullopt;
-  long long v = 0;
-  auto [end, error] = std::from_chars(field->data(), field->data() + field->size(), v);
-  if (error != std::errc() || end != field->data() + field->size()) return std::nullopt;
-  return v;
+  return field ? ParseExact<long long>(*field) : std::nullopt;
 }

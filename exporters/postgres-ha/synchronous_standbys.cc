@@ -1,7 +1,6 @@
 #include "exporters/postgres-ha/synchronous_standbys.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/strings.h"
 
@@ -44,9 +43,8 @@ std::optional<SynchronousStandbys> ParseSynchronousStandbys(std::string_view set
     if (words.empty() || words.size() > 2 || !list.ends_with(')')) return std::nullopt;
     standbys.quorum = words.size() == 2 && EqualsIgnoringCase(words[0], "any");
     if (words.size() == 2 && !standbys.quorum && !EqualsIgnoringCase(words[0], "first")) return std::nullopt;
-    const std::string_view number = words.back();
-    const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), standbys.required);
-    if (error != std::errc() || end != number.data() + number.size() || standbys.required < 1) return std::nullopt;
+    standbys.required = ParseExact<int>(words.back()).value_or(0);
+    if (standbys.required < 1) return std::nullopt;
     list = list.substr(open + 1, list.size() - open - 2);
   }
   auto names = ParseStandbyNames(list);

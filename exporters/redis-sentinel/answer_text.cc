@@ -1,24 +1,14 @@
 #include "exporters/redis-sentinel/answer_text.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
-std::optional<long long> ToInteger(std::string_view text) {
-  long long number = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return {};
-  return number;
-}
-
-bool IsPlain(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
-}
+#include "common/strings.h"
 
 std::optional<HostPort> ToAddress(std::string_view host, std::string_view port) {
   constexpr std::size_t kMaxHostBytes = 255;  // of a name in DNS
-  auto number = ToInteger(port);
-  if (host.empty() || host.size() > kMaxHostBytes || !IsPlain(host)) return {};
+  auto number = ParseExact<long long>(port);
+  if (host.empty() || host.size() > kMaxHostBytes || !IsVisibleAscii(host)) return {};
   if (!number || *number < 0 || *number > 65535) return {};
   return HostPort{std::string(host), static_cast<int>(*number)};
 }
@@ -35,7 +25,7 @@ std::string_view Subfield(std::string_view text, std::string_view name) {
 
 std::optional<int> NumberAfter(std::string_view prefix, std::string_view name) {
   if (!name.starts_with(prefix)) return {};
-  auto number = ToInteger(name.substr(prefix.size()));
+  auto number = ParseExact<long long>(name.substr(prefix.size()));
   if (!number || *number < 0 || *number > INT32_MAX) return {};
   return static_cast<int>(*number);
 }

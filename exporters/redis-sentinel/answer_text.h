@@ -7,15 +7,9 @@
 
 // Pieces of what Redis nodes and Sentinels answer.
 
-// A decimal number and nothing else, within 64 bits.
-std::optional<long long> ToInteger(std::string_view text);
-
 // A host, numeric or by name, of at most 255 printable characters, and a port of 0 to 65535; none
 // if they are not.
 std::optional<HostPort> ToAddress(std::string_view host, std::string_view port);
-
-// Whether there are only printable characters of ASCII, and no space.
-bool IsPlain(std::string_view text);
 
 // The value of `name` in "ip=10.0.0.2,port=6379"; "" if it is not there. IPv6 has no comma.
 std::string_view Subfield(std::string_view text, std::string_view name);

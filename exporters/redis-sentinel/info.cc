@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <variant>
 
+#include "common/strings.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/answer_text.h"
 
@@ -15,7 +16,7 @@ constexpr std::size_t kIdDigits = 40;
 constexpr long long kMaxSeconds = 1LL << 32;  // a century and more; fits every clock of ours
 
 Info::Number ToNumber(std::string_view text) {
-  auto number = ToInteger(text);
+  auto number = ParseExact<long long>(text);
   return number && *number >= 0 ? number : std::nullopt;
 }
 
@@ -31,7 +32,7 @@ Info::Yes Either(std::string_view text, std::string_view yes, std::string_view n
 }
 
 std::string ToWord(std::string_view text) {
-  if (text.size() > kMaxWordBytes || !IsPlain(text)) return "";
+  if (text.size() > kMaxWordBytes || !IsVisibleAscii(text)) return "";
   return std::string(text);
 }
 

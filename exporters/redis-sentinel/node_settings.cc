@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <map>
 
+#include "common/strings.h"
 #include "exporters/redis-sentinel/answer_text.h"
 
 namespace {
 
 std::optional<int> ToCount(const std::optional<std::string>& text) {
-  const auto number = text ? ToInteger(*text) : std::nullopt;
+  const auto number = text ? ParseExact<long long>(*text) : std::nullopt;
   return number && *number >= 0 && *number <= INT32_MAX ? std::optional(static_cast<int>(*number)) : std::nullopt;
 }
 

@@ -4,6 +4,7 @@
 #include <climits>
 #include <utility>
 
+#include "common/strings.h"
 #include "exporters/redis-sentinel/answer_text.h"
 
 const std::vector<std::string_view> kFailoverStates = {
@@ -41,7 +42,7 @@ class InstanceFields {
     return text == nullptr ? "" : *text;
   }
   long long Integer(const char* name, long long low = LLONG_MIN, long long high = LLONG_MAX) {
-    auto number = ToInteger(Text(name));
+    auto number = ParseExact<long long>(Text(name));
     if (!number || *number < low || *number > high) Fail(name);
     return status_.ok() ? *number : 0;
   }
@@ -185,7 +186,7 @@ absl::StatusOr<QuorumCheck> ParseCkquorum(const absl::StatusOr<Reply>& reply) {
   if (!reply.ok() && !denied) return reply.status();
   std::string_view rest(text);
   rest.remove_prefix(std::min(rest.size(), rest.find(' ') + 1));
-  auto usable = ToInteger(rest.substr(0, rest.find(' ')));
+  auto usable = ParseExact<long long>(rest.substr(0, rest.find(' ')));
   if ((!ok && !denied) || !usable || *usable < 0 || *usable > INT_MAX)
     return NotSentinel("no result of the quorum check");
   QuorumCheck check{static_cast<int>(*usable), ok, ok};

@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/app/html.h"
+#include "common/strings.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -48,13 +49,7 @@ std::string EscapeBlockStart(std::string markdown) {
 // The addresses of links come from a label in Prometheus. Returns "" for one that a browser would not simply load.
 std::string SafeUrl(const std::string& url) {
   if (!url.starts_with("http://") && !url.starts_with("https://") && !url.starts_with('/')) return "";
-  std::string safe;
-  for (const unsigned char c : url) {
-    const bool ends_link =
-        c <= ' ' || std::string_view("()<>\\\"|").find(static_cast<char>(c)) != std::string_view::npos;
-    safe += ends_link ? absl::StrFormat("%%%02X", c) : std::string(1, static_cast<char>(c));
-  }
-  return safe;
+  return PercentEncoded(url, "!#$%&'*+,/:;=?@[]");
 }
 
 std::string MarkdownOf(const Line& line) {

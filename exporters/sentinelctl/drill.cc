@@ -151,12 +151,9 @@ absl::Status RestartWithReport(const DrillOptions& options, const std::vector<st
   const std::string report = options.command.Has("report") ? options.command.Get("report") : options.kind->name;
   std::vector<std::string> arguments = {reporter, report, "--", program, "drill"};
   arguments.insert(arguments.end(), words.begin(), words.end());
-  std::vector<char*> argv;
-  for (std::string& argument : arguments) argv.push_back(argument.data());
-  argv.push_back(nullptr);
   std::signal(SIGPIPE, SIG_DFL);
   stop.Unblock();
-  execv(reporter.c_str(), argv.data());
+  execv(reporter.c_str(), ArgumentPointers(arguments).data());
   return absl::NotFoundError(reporter + ", which writes the report, cannot be started");
 }
 

@@ -14,6 +14,7 @@
 
 #include "common/errors.h"
 #include "common/json_writer.h"
+#include "common/strings.h"
 #include "exporters/sentinelctl/environment.h"
 
 namespace sentinelctl {
@@ -108,7 +109,7 @@ absl::StatusOr<std::vector<Series>> DrillQueries::Run(const std::string& query) 
   const auto body = Request(server_,
                             {.method = "POST",
                              .url = "/api/v1/query",
-                             .json = "query=" + UrlEncoded(RestrictQuery(text, selector_)),
+                             .json = "query=" + PercentEncoded(RestrictQuery(text, selector_)),
                              .headers = {"Content-Type: application/x-www-form-urlencoded"}},
                             &stop_);
   if (!body.ok()) return body.status();

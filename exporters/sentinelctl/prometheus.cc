@@ -1,13 +1,13 @@
 #include "exporters/sentinelctl/prometheus.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 
 #include "absl/strings/str_format.h"
 
 #include "common/errors.h"
 #include "common/json.h"
+#include "common/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/environment.h"
 
@@ -19,23 +19,16 @@ namespace {
 constexpr double kMaxRangeSeconds = 7 * 86'400;
 
 std::string InstantPath(std::optional<double> time, const std::string& query) {
-  return "query?query=" + UrlEncoded(query) + (time ? absl::StrFormat("&time=%.3f", *time) : "");
+  return "query?query=" + PercentEncoded(query) + (time ? absl::StrFormat("&time=%.3f", *time) : "");
 }
 
 // Without nocache, VictoriaMetrics moves start and end to multiples of the step. Other servers ignore the parameter.
 std::string RangePath(double begin, double end, double step, const std::string& query) {
-  return "query_range?query=" + UrlEncoded(query) +
+  return "query_range?query=" + PercentEncoded(query) +
          absl::StrFormat("&start=%.3f&end=%.3f&step=%.3f&nocache=1", begin, end, step);
 }
 
 }  // namespace
-
-std::string UrlEncoded(const std::string& text) {
-  std::string out;
-  for (unsigned char c : text)
-    out += std::isalnum(c) ? std::string(1, static_cast<char>(c)) : absl::StrFormat("%%%02X", c);
-  return out;
-}
 
 Prometheus Prometheus::Within(const Labels& environment) const {
   Prometheus restricted = *this;

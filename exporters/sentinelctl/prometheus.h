@@ -15,9 +15,6 @@ struct Rule {
   std::string summary;
 };
 
-// Encodes a value for a query string or a form.
-std::string UrlEncoded(const std::string& text);
-
 // A client of the Prometheus query API. All queries share one deadline, and see only the series that match `selector`.
 // Times are Unix seconds.
 class Prometheus {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <set>
 
 #include "common/config/server.h"
@@ -59,10 +58,8 @@ void ReadHeaders(Fields fields, HttpCheck& http) {
 std::vector<int> ReadStatuses(Fields& fields) {
   std::vector<int> statuses;
   for (const std::string& text : fields.Strings("status")) {
-    int status = 0;
-    auto read = std::from_chars(text.data(), text.data() + text.size(), status);
-    if (read.ptr != text.data() + text.size() || status < 100 || status > 599)
-      fields.Error("status", "not an HTTP status: '" + text + "' (like 200)");
+    const int status = ParseExact<int>(text).value_or(0);
+    if (status < 100 || status > 599) fields.Error("status", "not an HTTP status: '" + text + "' (like 200)");
     statuses.push_back(status);
   }
   return statuses;

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "common/log.h"
+#include "common/strings.h"
 #include "exporters/backup-status/eyes/s3_answers.h"
 #include "exporters/backup-status/listed_file.h"
 
@@ -59,8 +60,8 @@ absl::StatusOr<std::string> Bucket::Get(const std::string& key, const Query& que
   const std::string top = options_.virtual_host
                               ? options_.url.substr(0, scheme) + options_.bucket + "." + options_.url.substr(scheme)
                               : options_.url;
-  S3Request request{HostOf(top), options_.virtual_host ? "/" : "/" + S3Encode(options_.bucket), query};
-  if (!key.empty()) request.path += (options_.virtual_host ? "" : "/") + S3Encode(key, true);
+  S3Request request{HostOf(top), options_.virtual_host ? "/" : "/" + PercentEncoded(options_.bucket), query};
+  if (!key.empty()) request.path += (options_.virtual_host ? "" : "/") + PercentEncoded(key, "/");
   for (bool again = false;; again = true) {
     HttpCall call{.url = top + request.path + (query.empty() ? "" : "?" + S3Query(request))};
     if (!keys->access.empty()) call.headers = S3Sign(request, *keys, region_, Now::Read().unix_seconds);

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "common/descriptor.h"
+#include "common/strings.h"
 #include "common/utf8.h"
 
 using namespace std::chrono_literals;
@@ -31,9 +32,7 @@ struct Pipe {
 
 // Starts the program in its own process group. Returns its pid, or a negated errno.
 pid_t Spawn(const std::vector<std::string>& command, int out, int errors) {
-  std::vector<char*> words;
-  for (auto& word : command) words.push_back(const_cast<char*>(word.c_str()));
-  words.push_back(nullptr);
+  const std::vector<char*> words = ArgumentPointers(command);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);

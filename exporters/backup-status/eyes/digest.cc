@@ -29,12 +29,6 @@ std::string Digest::Finish() {
   return {reinterpret_cast<char*>(bytes), size};
 }
 
-std::string Hex(std::string_view bytes) {
-  std::string text;
-  for (unsigned char c : bytes) text += {"0123456789abcdef"[c >> 4], "0123456789abcdef"[c & 15]};
-  return text;
-}
-
 std::string HmacSha256(std::string_view key, std::string_view text) {
   unsigned char bytes[EVP_MAX_MD_SIZE];
   unsigned size = 0;

@@ -19,6 +19,5 @@ class Digest {
   std::unique_ptr<State> state_;
 };
 
-std::string Hex(std::string_view bytes);
 // Returns the raw bytes of an HMAC (RFC 2104) with SHA-256.
 std::string HmacSha256(std::string_view key, std::string_view text);

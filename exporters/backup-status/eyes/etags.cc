@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/strings.h"
+
 Etags::Etags(const std::set<std::int64_t>& part_sizes) {
   for (std::int64_t size : part_sizes) parts_.push_back({size});
 }
@@ -28,10 +30,10 @@ void Etags::Add(std::string_view piece) {
 }
 
 std::map<std::int64_t, std::string> Etags::Finish() {
-  std::map<std::int64_t, std::string> etags = {{0, Hex(whole_.Finish())}};
+  std::map<std::int64_t, std::string> etags = {{0, LowerHex(whole_.Finish())}};
   for (Parts& parts : parts_) {
     if (parts.filled > 0) parts.Close();
-    etags[parts.size] = Hex(parts.all.Finish()) + "-" + std::to_string(parts.number);
+    etags[parts.size] = LowerHex(parts.all.Finish()) + "-" + std::to_string(parts.number);
   }
   return etags;
 }

@@ -5,6 +5,7 @@
 #include <sstream>
 #include <vector>
 
+#include "common/strings.h"
 #include "exporters/backup-status/eyes/checksum_file.h"
 #include "exporters/backup-status/eyes/contents.h"
 #include "exporters/backup-status/eyes/custom_dump.h"
@@ -176,7 +177,8 @@ std::optional<Finding> ReadWhole(Source& source, const BackupFile& file, const R
   }
   Finding finding = check.Finish();
   const bool may_be_good = !IsBroken(finding.state) && !IsPending(finding.state);
-  if (digest && (may_be_good || finding.state == FileState::kIncomplete) && Hex(digest->Finish()) != (*written)->hex)
+  if (digest && (may_be_good || finding.state == FileState::kIncomplete) &&
+      LowerHex(digest->Finish()) != (*written)->hex)
     return Finding{FileState::kChecksumMismatch, finding.contents_bytes};
   if (finding.state == FileState::kValid) {
     finding.first_wal = check.first_wal();

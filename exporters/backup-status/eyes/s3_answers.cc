@@ -1,8 +1,8 @@
 #include "exporters/backup-status/eyes/s3_answers.h"
 
-#include <charconv>
 #include <map>
 
+#include "common/strings.h"
 #include "common/utf8.h"
 #include "pugixml.hpp"
 
@@ -111,10 +111,9 @@ absl::StatusOr<S3Page> ReadS3Page(const std::string& xml) {
     S3Object object;
     object.key = Decoded(item.child_value("Key"));
     object.etag = Unquoted(item.child_value("ETag"));
-    const std::string_view size = item.child_value("Size");
+    object.bytes = ParseExact<std::int64_t>(item.child_value("Size")).value_or(-1);
     auto modified = ParseRfc3339(item.child_value("LastModified"));
-    auto [end, error] = std::from_chars(size.data(), size.data() + size.size(), object.bytes);
-    if (!modified.ok() || error != std::errc() || end != size.data() + size.size() || object.bytes < 0)
+    if (!modified.ok() || object.bytes < 0)
       return absl::DataLossError("the listing has an object without size or time");
     object.modified = *modified;
     page.objects.push_back(std::move(object));

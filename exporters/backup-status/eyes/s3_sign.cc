@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/strings.h"
 #include "exporters/backup-status/eyes/digest.h"
 #include "exporters/backup-status/zone.h"
 
@@ -13,27 +14,14 @@ constexpr char kNoBody[] = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495
 std::string HexOfSha256(std::string_view text) {
   Digest digest(Digest::kSha256);
   digest.Add(text);
-  return Hex(digest.Finish());
+  return LowerHex(digest.Finish());
 }
 
 }  // namespace
 
-std::string S3Encode(std::string_view text, bool path) {
-  std::string out;
-  for (unsigned char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       std::string_view("-._~").find(static_cast<char>(c)) != std::string_view::npos;
-    if (plain || (path && c == '/'))
-      out += static_cast<char>(c);
-    else
-      out += {'%', "0123456789ABCDEF"[c >> 4], "0123456789ABCDEF"[c & 15]};
-  }
-  return out;
-}
-
 std::string S3Query(const S3Request& request) {
   std::vector<std::pair<std::string, std::string>> encoded;
-  for (auto& [key, value] : request.query) encoded.emplace_back(S3Encode(key), S3Encode(value));
+  for (auto& [key, value] : request.query) encoded.emplace_back(PercentEncoded(key), PercentEncoded(value));
   std::sort(encoded.begin(), encoded.end());
   std::string query;
   for (auto& [key, value] : encoded) query += (query.empty() ? "" : "&") + key + "=" + value;
@@ -61,6 +49,6 @@ std::vector<std::string> S3Sign(const S3Request& request, const S3Keys& keys, co
   for (auto& [name, value] : headers)
     if (name != "host") signed_headers.push_back(name + ": " + value);
   signed_headers.push_back("Authorization: AWS4-HMAC-SHA256 Credential=" + keys.access + "/" + scope +
-                           ", SignedHeaders=" + names + ", Signature=" + Hex(HmacSha256(key, to_sign)));
+                           ", SignedHeaders=" + names + ", Signature=" + LowerHex(HmacSha256(key, to_sign)));
   return signed_headers;
 }

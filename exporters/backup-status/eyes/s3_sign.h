@@ -18,8 +18,6 @@ struct S3Request {
   std::vector<std::pair<std::string, std::string>> query;  // Not encoded.
 };
 
-// Percent-encodes everything except letters, digits and -._~. With `path`, slashes are kept too.
-std::string S3Encode(std::string_view text, bool path = false);
 // Returns the query in the order and encoding that is signed: "list-type=2&prefix=orders%2F".
 std::string S3Query(const S3Request& request);
 // Returns the headers, as "Name: value", for a GET request that is signed at that time.

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "common/strings.h"
 #include "exporters/backup-status/eyes/command.h"
 
 using namespace std::chrono_literals;
@@ -30,12 +31,9 @@ int ClusterOf(std::string_view name, bool is_history) {
   if (!is_history) up();
   const std::string_view folder = last();
   const std::size_t dash = folder.find('-');
-  int number = 0;
   if (dash == folder.npos || dash == 0 || folder.substr(0, dash).find_first_not_of("0123456789.") != folder.npos)
     return 0;
-  const char* end = folder.data() + folder.size();
-  auto read = std::from_chars(folder.data() + dash + 1, end, number);
-  return read.ec == std::errc() && read.ptr == end ? number : 0;
+  return ParseExact<int>(folder.substr(dash + 1)).value_or(0);
 }
 
 struct ArchivedFile {

@@ -1,6 +1,6 @@
 // What version 5 answers: one object in which everything lies side by side. Empty maps are arrays.
-#include <charconv>
 
+#include "common/strings.h"
 #include "exporters/pihole/eyes/answer_values.h"
 #include "exporters/pihole/eyes/api_answers.h"
 
@@ -41,10 +41,9 @@ std::vector<HistorySlot> HistoryIn(JsonView total, JsonView blocked) {
   std::vector<HistorySlot> history;
   for (auto& [key, value] : total.Members()) {
     HistorySlot slot;
-    auto [end, error] = std::from_chars(key.data(), key.data() + key.size(), slot.unix_seconds);
+    slot.unix_seconds = ParseExact<long long>(key).value_or(0);
     auto all = CountIn(value), stopped = CountIn(blocked[key]);
-    bool time = error == std::errc() && end == key.data() + key.size() && slot.unix_seconds > 0;
-    if (!time || !all || !stopped || history.size() >= kMaxLegacySlots) continue;
+    if (slot.unix_seconds <= 0 || !all || !stopped || history.size() >= kMaxLegacySlots) continue;
     slot.total = *all;
     slot.blocked = *stopped;
     history.push_back(slot);

@@ -1,4 +1,5 @@
 // What comes in: looks over DNS, polls of the API, seats.
+#include "common/strings.h"
 #include "exporters/pihole/verdict/verdict.h"
 
 #include <algorithm>
@@ -259,8 +260,7 @@ absl::Status Piholes::Restore(const std::string& saved, const Now& now) {
   for (auto& [name, watched] : piholes_) services.push_back(&watched.service);
   RestoreServices(json->view(), now, services);
   auto plain = [](std::optional<std::string_view> text) {
-    return text && !text->empty() && text->size() <= kMaxSid &&
-           std::all_of(text->begin(), text->end(), [](char c) { return c > ' ' && c < '\x7f'; });
+    return text && !text->empty() && text->size() <= kMaxSid && IsVisibleAscii(*text);
   };
   if (auto name = json->view()["installation"].String(); plain(name)) {
     installation_ = *name;

@@ -1,9 +1,8 @@
 #include "exporters/postgres-ha/eyes/etcd_answers.h"
 
-#include <charconv>
-
 #include "common/base64.h"
 #include "common/json.h"
+#include "common/strings.h"
 #include "common/utf8.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/eyes/patroni_history.h"
@@ -21,11 +20,7 @@ std::string TextOrNumber(JsonView json) {
 std::optional<long long> Integer(JsonView json) {
   if (!json.exists()) return 0;
   auto text = json.String();
-  if (!text) return json.Integer();
-  long long n = 0;
-  auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), n);
-  if (error != std::errc() || end != text->data() + text->size()) return std::nullopt;
-  return n;
+  return text ? ParseExact<long long>(*text) : json.Integer();
 }
 
 absl::Status Damaged(const std::string& what) { return absl::DataLossError("etcd: " + what); }

@@ -1,7 +1,6 @@
 #include "exporters/redis-sentinel/page/standard_series.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <unordered_map>
 
@@ -48,10 +47,8 @@ constexpr ProbeMetric CounterSeries(std::string_view name, std::string_view help
 
 std::optional<double> ToValue(std::string_view text) {
   if (text == "ok" || text == "err") return text == "ok";
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool valid = error == std::errc() && end == text.data() + text.size() && std::isfinite(value);
-  return valid ? std::optional(value) : std::nullopt;
+  const auto value = ParseExact<double>(text);
+  return value && std::isfinite(*value) ? value : std::nullopt;
 }
 
 // Adds `text`, divided by `per_unit`, if it is a number.

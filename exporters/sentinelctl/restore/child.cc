@@ -24,13 +24,6 @@ namespace {
 
 constexpr off_t kMaxLogBytes = 1 << 20;
 
-std::vector<char*> Pointers(const std::vector<std::string>& strings) {
-  std::vector<char*> pointers;
-  for (const std::string& text : strings) pointers.push_back(const_cast<char*>(text.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
 // Makes `sources` the descriptors 0, 1, ... and closes all others. -1 stands for /dev/null.
 bool ArrangeDescriptors(std::vector<int> sources) {
   const int count = static_cast<int>(sources.size());
@@ -64,8 +57,8 @@ bool ArrangeDescriptors(std::vector<int> sources) {
   if (!command.directory.empty() && chdir(command.directory.c_str()) != 0) ExitChild("enter " + command.directory);
   if (command.confine && !command.confine()) ExitChild("confine the program");
   // The seccomp filter can forbid execve, which shells and popen use, because this call is a different one.
-  syscall(SYS_execveat, AT_FDCWD, command.words[0].c_str(), Pointers(command.words).data(),
-          Pointers(command.environment).data(), 0);
+  syscall(SYS_execveat, AT_FDCWD, command.words[0].c_str(), ArgumentPointers(command.words).data(),
+          ArgumentPointers(command.environment).data(), 0);
   ExitChild("start " + command.words[0]);
 }
 

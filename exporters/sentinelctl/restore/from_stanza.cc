@@ -1,5 +1,4 @@
-#include <ctime>
-
+#include "common/app/report_parts.h"
 #include "common/errors.h"
 #include "common/file.h"
 #include "exporters/sentinelctl/restore/data_folder.h"
@@ -19,14 +18,6 @@ absl::StatusOr<std::optional<double>> RecoveryTarget(const std::string& to,
   const auto seconds = RunToEnd({"date", {*date, "-d", to, "+%s"}, environment});
   if (!seconds.ok()) return absl::InvalidArgumentError("--to is not a time: " + to);
   return std::strtod(seconds->c_str(), nullptr);
-}
-
-std::string TargetText(double unix_seconds) {
-  const auto seconds = static_cast<std::time_t>(unix_seconds);
-  std::tm utc{};
-  char text[64] = "";
-  std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S+00", gmtime_r(&seconds, &utc));
-  return text;
 }
 
 // Recovery stops at a tablespace that was created after the backup, because the sandbox hides its location. It resumes
@@ -62,7 +53,7 @@ absl::StatusOr<Restored> RestoreStanza(const Options& options, const std::vector
                                        const Workspace& workspace, ScratchServer& server) {
   const auto target = RecoveryTarget(options.to, environment);
   if (!target.ok()) return target.status();
-  const auto target_time = *target ? std::optional(TargetText(**target)) : std::nullopt;
+  const auto target_time = *target ? std::optional(UtcText(**target, "%F %T+00")) : std::nullopt;
   PrintProgress("restoring " + options.stanza + " to " + options.to);
 
   const Instant began = Clock::now();

@@ -1,9 +1,8 @@
 #include "exporters/sentinelctl/restore/options.h"
 
-#include <charconv>
-
 #include "absl/strings/str_format.h"
 #include "common/app/flags.h"
+#include "common/strings.h"
 
 namespace sentinelctl::restore {
 namespace {
@@ -44,9 +43,7 @@ std::vector<Flag> RestoreFlags() {
 
 absl::StatusOr<long long> WholeNumber(const std::vector<Flag>& flags, const std::string& name) {
   const std::string& value = Value(flags, name);
-  long long number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error == std::errc() && end == value.data() + value.size() && number >= 0) return number;
+  if (const long long number = ParseExact<long long>(value).value_or(-1); number >= 0) return number;
   return absl::InvalidArgumentError("--" + name + " needs a whole number, not '" + value + "'");
 }
 

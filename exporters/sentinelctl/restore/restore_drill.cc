@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/json_writer.h"
+#include "common/strings.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
@@ -27,11 +28,8 @@ void RunUnderReporter(const std::string& name, const std::vector<std::string_vie
   std::vector<std::string> command = {reporter, name, "--", self};
   if (self.filename() != "sentinel-restore-drill") command.push_back("restore-drill");
   command.insert(command.end(), words.begin(), words.end());
-  std::vector<char*> arguments;
-  for (std::string& word : command) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
   std::signal(SIGPIPE, SIG_DFL);
-  execvp(arguments[0], arguments.data());
+  execvp(reporter.c_str(), ArgumentPointers(command).data());
   PrintFailure(FileError("start", reporter));
 }
 

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <set>
 
+#include "common/strings.h"
+
 namespace {
 
 constexpr std::size_t kMaxShown = 40;
@@ -22,11 +24,9 @@ std::string Unescaped(std::string_view part) {
 
 JsonView Child(JsonView view, std::string_view part) {
   if (!view.IsArray()) return view[Unescaped(part)];
-  std::size_t index = 0;
-  auto read = std::from_chars(part.data(), part.data() + part.size(), index);
-  auto items = view.Items();
-  if (read.ec != std::errc() || read.ptr != part.data() + part.size() || index >= items.size()) return {};
-  return items[index];
+  const auto index = ParseExact<std::size_t>(part);
+  const auto items = view.Items();
+  return index && *index < items.size() ? items[*index] : JsonView();
 }
 
 std::string TextOf(JsonView value) {

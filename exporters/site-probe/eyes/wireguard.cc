@@ -2,40 +2,30 @@
 
 #include <sys/stat.h>
 
-#include <charconv>
 #include <optional>
-#include <sstream>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 
 #include "common/file.h"
+#include "common/strings.h"
 
 namespace {
 
 constexpr std::size_t kMaxBytes = 1 << 20;
 constexpr double kMaxUnixSeconds = 1e11;
 
-std::vector<std::string> Columns(const std::string& line) {
-  std::vector<std::string> columns;
-  std::istringstream words(line);
-  for (std::string word; words >> word;) columns.push_back(word);
-  return columns;
-}
-
-std::optional<double> Count(const std::string& text) {
-  double value = 0;
-  auto read = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool whole = read.ec == std::errc() && read.ptr == text.data() + text.size();
-  return whole && value >= 0 && value < 1e18 ? std::optional(value) : std::nullopt;
+std::optional<double> Count(std::string_view text) {
+  const auto value = ParseExact<double>(text);
+  return value >= 0.0 && value < 1e18 ? value : std::nullopt;
 }
 
 // A line of `section`: interface, public key, and one or two numbers.
-bool Take(const std::string& section, const std::vector<std::string>& columns,
+bool Take(const std::string& section, const std::vector<std::string_view>& columns,
           std::map<std::pair<std::string, std::string>, WireguardPeerState>& peers) {
   const std::size_t numbers = section == "transfer" ? 2 : 1;
   if (columns.size() != 2 + numbers) return false;
-  WireguardPeerState& peer = peers[{columns[1], columns[0]}];
+  WireguardPeerState& peer = peers[{std::string(columns[1]), std::string(columns[0])}];
   peer.interface = columns[0];
   auto first = columns[2] == "off" ? std::optional(0.0) : Count(columns[2]);
   if (!first) return false;
@@ -57,11 +47,10 @@ bool Take(const std::string& section, const std::vector<std::string>& columns,
 absl::StatusOr<WireguardState> ParseWireguard(const std::string& text) {
   std::map<std::pair<std::string, std::string>, WireguardPeerState> peers;  // By key and interface.
   std::string section;
-  std::istringstream lines(text);
   int number = 0;
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string_view line : Split(text, '\n')) {
     ++number;
-    const auto columns = Columns(line);
+    const auto columns = SplitWords(line);
     if (columns.empty()) continue;
     if (columns.size() == 1 && (line == "latest-handshakes" || line == "transfer" || line == "persistent-keepalive")) {
       section = line;

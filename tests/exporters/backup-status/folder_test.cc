@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "common/gzip.h"
+#include "common/strings.h"
 #include "exporters/backup-status/eyes/digest.h"
 #include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/place_eye.h"
@@ -118,11 +119,11 @@ TEST_F(FolderTest, ChecksumFilesAreVerified) {
   Digest sha(Digest::kSha256), md5(Digest::kMd5);
   sha.Add(bytes);
   md5.Add(bytes);
-  const std::string right = Hex(sha.Finish()), wrong = std::string(64, '0');
+  const std::string right = LowerHex(sha.Finish()), wrong = std::string(64, '0');
   for (std::string name : {"a", "b", "c", "d", "e"}) Write(name, bytes);
   Write("a.sha256", right + "  /tmp/a\n");
   Write("b.sha256", wrong + "\n");
-  Write("c.md5", Hex(md5.Finish()) + " *c\r\n");
+  Write("c.md5", LowerHex(md5.Finish()) + " *c\r\n");
   Write("SHA256SUMS", wrong + "  other\n" + wrong + "  d\n" + right + "  e\n");
   EXPECT_EQ(Read("a")->state, FileState::kValid);
   EXPECT_EQ(Read("b")->state, FileState::kChecksumMismatch);
@@ -156,7 +157,7 @@ TEST_F(FolderTest, ChecksumFilesAreVerified) {
     const std::string opaque = head + std::string(600'000, 'x');
     sha.Add(opaque);
     Write("k", opaque);
-    Write("k.sha256", Hex(sha.Finish()));
+    Write("k.sha256", LowerHex(sha.Finish()));
     EXPECT_EQ(Read("k")->state, FileState::kNotCheckable);
     Write("k.sha256", wrong);
     EXPECT_EQ(Read("k")->state, FileState::kChecksumMismatch);

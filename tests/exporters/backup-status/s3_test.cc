@@ -30,8 +30,6 @@ TEST(S3Sign, AgreesWithThePublishedExamples) {
 }
 
 TEST(S3Sign, EncodesWhatIsSigned) {
-  EXPECT_EQ(S3Encode("a b/c+d=%~é"), "a%20b%2Fc%2Bd%3D%25~%C3%A9");
-  EXPECT_EQ(S3Encode("a b/c", true), "a%20b/c");
   EXPECT_EQ(S3Query({"", "", {{"prefix", "a/"}, {"continuation-token", "x+/="}, {"uploads", ""}}}),
             "continuation-token=x%2B%2F%3D&prefix=a%2F&uploads=");
 }

@@ -4,19 +4,13 @@
 #include <fstream>
 
 #include "common/net/net.h"
+#include "common/strings.h"
 #include "tests/exporters/redis-sentinel/lab/link.h"
 #include "tests/support/sanitizer.h"
 
 using namespace std::chrono_literals;
 
 namespace links_lab_test {
-
-std::string Hex(std::string_view bytes) {
-  std::string hex;
-  for (unsigned char byte : bytes)
-    for (int digit : {byte >> 4, byte & 15}) hex += "0123456789abcdef"[digit];
-  return hex;
-}
 
 class RedisLinksLab : public RedisLabTest {
  protected:
@@ -59,21 +53,21 @@ class RedisLinksLab : public RedisLabTest {
 struct Madness { std::string mode, reason; };
 
 const std::vector<Madness> kMadnesses = {
-    {"endless " + Hex("$2147483647\r\n"), "protocol"},  // one answer without end
-    {"endless " + Hex("+OK\r\n"), "protocol"},          // answers without end
+    {"endless " + LowerHex("$2147483647\r\n"), "protocol"},  // one answer without end
+    {"endless " + LowerHex("+OK\r\n"), "protocol"},          // answers without end
     {"endless", "protocol"},
-    {"say " + Hex("*2147483647\r\n"), "protocol"},
-    {"say " + Hex("*2147483647\r\n*2147483647\r\n"), "protocol"},
+    {"say " + LowerHex("*2147483647\r\n"), "protocol"},
+    {"say " + LowerHex("*2147483647\r\n*2147483647\r\n"), "protocol"},
     {"garbage", "protocol"},
     {"dribble", "timeout"},
     {"hang", "timeout"},
     {"blackhole", "timeout"},
     {"refuse", "unreachable"},
     {"reset", "unreachable"},
-    {"say " + Hex("-LOADING Redis is loading the dataset in memory\r\n"
+    {"say " + LowerHex("-LOADING Redis is loading the dataset in memory\r\n"
                   "-LOADING Redis is loading the dataset in memory\r\n"), "unreachable"},
-    {"say " + Hex("-ERR max number of clients reached\r\n"), "unreachable"},
-    {"say " + Hex("-DENIED Redis is running in protected mode\r\n"), "denied"},
+    {"say " + LowerHex("-ERR max number of clients reached\r\n"), "unreachable"},
+    {"say " + LowerHex("-DENIED Redis is running in protected mode\r\n"), "denied"},
 };
 
 TEST_F(RedisLinksLab, AMadNodeCostsItsOwnSeriesAndNoMemory) {
