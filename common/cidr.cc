@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
 #include <string>
 
 #include "common/strings.h"
@@ -11,6 +12,12 @@ namespace {
 IpAddress KeepPrefix(IpAddress address, int prefix_bits) {
   for (int bit = prefix_bits; bit < 128; ++bit) address[bit / 8] &= ~(0x80 >> bit % 8);
   return address;
+}
+
+bool IsWithin(std::string_view address, std::initializer_list<std::string_view> networks) {
+  const auto parsed = ParseIpAddress(address);
+  const auto contains = [&](std::string_view network) { return ParseCidr(network)->Contains(*parsed); };
+  return parsed && std::any_of(networks.begin(), networks.end(), contains);
 }
 
 }  // namespace
@@ -38,3 +45,11 @@ std::optional<Cidr> ParseCidr(std::string_view text) {
   const int prefix_bits = 128 - address_bits + bits;
   return Cidr{KeepPrefix(*address, prefix_bits), prefix_bits};
 }
+
+bool IsPrivate(std::string_view address) {
+  return IsWithin(address, {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"});
+}
+
+bool IsLoopbackIp(std::string_view address) { return IsWithin(address, {"127.0.0.0/8", "::1"}); }
+
+bool IsLinkLocal(std::string_view address) { return IsWithin(address, {"169.254.0.0/16", "fe80::/10"}); }

@@ -20,3 +20,8 @@ struct Cidr {
 
 // Accepts "10.0.0.0/8", "2001:db8::/32", and a single address.
 std::optional<Cidr> ParseCidr(std::string_view text);
+
+// Each of these yields false for a host name. A private address denotes a different host in each network.
+bool IsPrivate(std::string_view address);
+bool IsLoopbackIp(std::string_view address);
+bool IsLinkLocal(std::string_view address);

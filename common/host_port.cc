@@ -92,3 +92,5 @@ std::string HostPortOf(std::string_view url) {
   bool has_port = colon != std::string_view::npos && url.find(']', colon) == std::string_view::npos;
   return std::string(url) + (has_port ? "" : tls ? ":443" : ":80");
 }
+
+std::string HostOfUrl(std::string_view url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort{}).host; }

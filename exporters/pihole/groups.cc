@@ -1,6 +1,7 @@
 #include "exporters/pihole/groups.h"
 
 #include "common/app/installation.h"
+#include "common/cidr.h"
 #include "common/host_port.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_eye.h"
@@ -33,7 +34,7 @@ void AddUpstreams(const BoardPointer& board, const PiholesOptions& all, const Pi
   if (pihole.upstreams.size() < 2) return;
   for (auto& upstream : pihole.upstreams) {
     const bool is_monitored = std::ranges::any_of(all.piholes, [&](auto& other) { return other.dns == upstream; });
-    if (is_monitored || IsLoopbackAddress(upstream.host)) continue;
+    if (is_monitored || IsLoopbackIp(upstream.host)) continue;
     const std::string name = pihole.name + "/" + ToText(HostPort{upstream.host, upstream.port});
     targets.push_back(MakeTarget("pihole_upstream", name, kUpstreamDeadline));
     targets.back().Make<UpstreamEye>(board, pihole.name, upstream, all.probes, all.intervals.dns);

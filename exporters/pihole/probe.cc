@@ -1,10 +1,10 @@
 #include "exporters/pihole/probe.h"
 
-#include <arpa/inet.h>
 #include <sys/random.h>
 
 #include <algorithm>
 
+#include "common/cidr.h"
 #include "common/errors.h"
 #include "common/strings.h"
 
@@ -115,13 +115,7 @@ ProbeOutcome JudgeProbe(const ProbeOptions& probe, const DnsMessage& message, co
 const std::vector<std::string_view> kProbeFailures = Failures();
 
 bool IsNear(const std::string& address) {
-  unsigned char a[16] = {};
-  if (inet_pton(AF_INET, address.c_str(), a) == 1)
-    return a[0] == 10 || a[0] == 127 || (a[0] == 172 && a[1] >> 4 == 1) ||
-           (a[0] == 192 && a[1] == 168) || (a[0] == 169 && a[1] == 254) ||
-           (a[0] == 100 && a[1] >> 6 == 1);
-  if (inet_pton(AF_INET6, address.c_str(), a) != 1) return false;
-  return address == "::1" || a[0] >> 1 == 0x7e || (a[0] == 0xfe && a[1] >> 6 == 2);
+  return IsPrivate(address) || IsLoopbackIp(address) || IsLinkLocal(address);
 }
 
 std::string_view ProbeOutcomeName(ProbeOutcome outcome) {

@@ -74,7 +74,6 @@ DnsQuery QueryOf(const ProbeOptions& probe, const std::string& listed = "listed.
 std::string_view ProbeOutcomeName(ProbeOutcome outcome);
 // Whether no server on the Internet has the address: it is of this host, this link or this network.
 bool IsNear(const std::string& address);
-inline bool IsLoopbackAddress(const std::string& host) { return host.starts_with("127.") || host == "::1"; }
 // Whether it proves that something is wrong.
 bool IsFailure(ProbeOutcome outcome);
 extern const std::vector<std::string_view> kProbeFailures;  // the names of those

@@ -5,6 +5,7 @@
 
 #include "common/config/server.h"
 #include "common/dns/message.h"
+#include "common/host_port.h"
 #include "common/net/net.h"
 #include "exporters/site-probe/config_checks.h"
 
@@ -233,7 +234,7 @@ SiteObjectives ReadObjectives(Fields fields) {
 
 std::string HostOf(const CheckOptions& check) {
   struct Kinds {
-    std::string operator()(const HttpCheck& c) const { return HostOf(c.url); }
+    std::string operator()(const HttpCheck& c) const { return HostOfUrl(c.url); }
     std::string operator()(const TcpCheck& c) const { return c.address.host; }
     std::string operator()(const PingCheck& c) const { return c.host; }
     std::string operator()(const DnsCheck& c) const { return c.server.host; }

@@ -22,18 +22,13 @@ bool Has(const std::vector<Cidr>& networks, const IpAddress& address) {
   return std::any_of(networks.begin(), networks.end(), [&](auto& n) { return n.Contains(address); });
 }
 
-bool IsLoopback(const IpAddress& address) {
-  static const Cidr v4 = *ParseCidr("127.0.0.0/8"), v6 = *ParseCidr("::1");
-  return v4.Contains(address) || v6.Contains(address);
-}
-
 }  // namespace
 
 bool NetworkPolicy::Allows(const std::string& address, const std::string& host) const {
   auto bytes = ParseIpAddress(address);
   if (!bytes || ::Has(NeverNeeded(), *bytes) || ::Has(deny, *bytes)) return false;
   if (!allow.empty()) return ::Has(allow, *bytes);
-  return !IsLoopback(*bytes) || IsNumeric(host) || host == "localhost";
+  return !IsLoopbackIp(address) || IsNumeric(host) || host == "localhost";
 }
 
 bool SameAddress(const std::string& a, const std::string& b) {
@@ -41,22 +36,6 @@ bool SameAddress(const std::string& a, const std::string& b) {
   if (!one || !two) return false;
   const bool v6 = a.find(':') != a.npos, of_one_version = v6 == (b.find(':') != b.npos);
   return of_one_version ? one == two : std::equal(one->end() - 4, one->end(), two->end() - 4);
-}
-
-bool IsPrivate(const std::string& address) {
-  static const auto* all = [] {
-    auto* networks = new std::vector<Cidr>();
-    for (auto* text : {"10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"})
-      networks->push_back(*ParseCidr(text));
-    return networks;
-  }();
-  const auto bytes = ParseIpAddress(address);
-  return bytes && ::Has(*all, *bytes);
-}
-
-std::string HostOf(const std::string& url) {
-  auto address = ParseHostPort(HostPortOf(url));
-  return address.ok() ? address->host : "";
 }
 
 absl::StatusOr<std::vector<std::string>> AddressesOf(const std::string& host, const NetworkPolicy& policy,

@@ -22,12 +22,6 @@ struct NetworkPolicy {
 // Whether two addresses are equal in any notation, or one embeds the other's IPv4 address as DNS64 does.
 bool SameAddress(const std::string& a, const std::string& b);
 
-// Whether the address is private, and so denotes a different host in each network.
-bool IsPrivate(const std::string& address);
-
-// Returns "shop.example" for "https://shop.example:8443/ready", or an empty string for an invalid URL.
-std::string HostOf(const std::string& url);
-
 // Returns the permitted addresses of a name or address. Fails as Resolve() does, or with FailedPrecondition if none is
 // permitted.
 absl::StatusOr<std::vector<std::string>> AddressesOf(const std::string& host, const NetworkPolicy& policy,

@@ -25,4 +25,14 @@ TEST(Cidr, RejectsMalformedText) {
     EXPECT_FALSE(ParseCidr(bad)) << bad;
 }
 
+TEST(Cidr, ClassifiesAddresses) {
+  for (auto* address : {"10.1.2.3", "172.31.0.1", "192.168.0.1", "100.127.0.1", "fd00::1"})
+    EXPECT_TRUE(IsPrivate(address)) << address;
+  for (auto* address : {"172.32.0.1", "100.128.0.1", "127.0.0.1", "2001:db8::1", "10.example"})
+    EXPECT_FALSE(IsPrivate(address)) << address;
+  EXPECT_TRUE(IsLoopbackIp("127.3.0.1") && IsLoopbackIp("0:0::1"));
+  EXPECT_FALSE(IsLoopbackIp("127.example"));
+  EXPECT_TRUE(IsLinkLocal("169.254.0.1") && IsLinkLocal("fe80::1"));
+}
+
 }  // namespace cidr_test

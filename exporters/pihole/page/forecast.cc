@@ -13,7 +13,7 @@ namespace {
 
 // The machine of an upstream. A loopback address means the machine of the Pi-hole that uses it.
 std::string MachineOfUpstream(const UpstreamUse& upstream, const PiholeSnapshot& user) {
-  return MachineOf(IsLoopbackAddress(upstream.host) ? user.dns_server.host : upstream.host);
+  return MachineOf(IsLoopbackIp(upstream.host) ? user.dns_server.host : upstream.host);
 }
 
 std::string UpstreamPart(const UpstreamUse& upstream) { return "upstream " + ToText({upstream.host, upstream.port}); }
@@ -37,7 +37,7 @@ std::vector<ServicePart> PartsOf(const PiholesSnapshot& snapshot) {
   }
   for (auto& pihole : snapshot.piholes) {
     for (auto& upstream : pihole.upstreams) {
-      if (IsLoopbackAddress(upstream.host) || PiholeAt(upstream, pihole, snapshot) != nullptr) continue;
+      if (IsLoopbackIp(upstream.host) || PiholeAt(upstream, pihole, snapshot) != nullptr) continue;
       const bool is_local = IsNear(upstream.host) || machines.contains(MachineOf(upstream.host));
       if (is_local && upstreams.insert(UpstreamPart(upstream)).second)
         parts.push_back({UpstreamPart(upstream), MachineOf(upstream.host), ""});
@@ -171,7 +171,7 @@ class DnsChecklist {
     const bool lost_by_name = std::any_of(snapshot_.piholes.begin(), snapshot_.piholes.end(), [&](auto& pihole) {
       return gone_.Has(pihole.name) && !ParseIpAddress(pihole.dns_server.host);
     });
-    return lost_by_name && IsNear(upstream.host) && !IsLoopbackAddress(upstream.host) ? Tri() : Tri(true);
+    return lost_by_name && IsNear(upstream.host) && !IsLoopbackIp(upstream.host) ? Tri() : Tri(true);
   }
 
   const PiholesSnapshot& snapshot_;

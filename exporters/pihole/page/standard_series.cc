@@ -94,8 +94,6 @@ void AddTopLists(const ApiSnapshot& api, Instant now, const HostGauges& out) {
               {{"source", client.key}, {"source_name", client.name}});
 }
 
-std::string HostOfUrl(const std::string& url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort{}).host; }
-
 }  // namespace
 
 void AddStandardSeries(std::string_view hostname, const ApiSnapshot& api, Instant now, ProbePage& page) {

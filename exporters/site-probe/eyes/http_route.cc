@@ -1,5 +1,6 @@
 #include "exporters/site-probe/eyes/http_route.h"
 
+#include "common/host_port.h"
 #include "common/net/net.h"
 #include "exporters/site-probe/eyes/check.h"
 
@@ -12,7 +13,7 @@ HttpRoute FindRoute(const HttpCheck& check, const NetworkPolicy& network, const 
   }
   const bool proxy_resolves = check.proxy && network == NetworkPolicy();
   absl::Status failure;
-  for (auto& host : check.addresses.empty() ? std::vector{HostOf(check.url)} : check.addresses) {
+  for (auto& host : check.addresses.empty() ? std::vector{HostOfUrl(check.url)} : check.addresses) {
     if (proxy_resolves && !IsNumeric(host)) {
       route.addresses.push_back(host);
     } else if (auto addresses = AddressesOf(host, network, deadline); addresses.ok()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/host_port.h"
 #include "common/strings.h"
 
 namespace {
@@ -22,13 +23,13 @@ std::string AtSameServer(const HttpCheck& check, const std::string& url, const s
   const auto named = ParseHostPort(HostPortOf(scheme + "://" + check.host_header));
   if (!target.ok() || !named.ok() || !EqualsIgnoringCase(target->host, named->host)) return location;
   const bool same_port = scheme == SchemeOf(url) && target->port == named->port;
-  return scheme + "://" + (same_port ? HostPortOf(url) : ToText({HostOf(url), target->port})) + PathOf(location);
+  return scheme + "://" + (same_port ? HostPortOf(url) : ToText({HostOfUrl(url), target->port})) + PathOf(location);
 }
 
 bool MayFollow(const std::string& from, const std::string& to) {
   const bool upgrades = SchemeOf(from) == "http" && SchemeOf(to) == "https";
   const bool same_origin = SchemeOf(from) == SchemeOf(to) && EqualsIgnoringCase(HostPortOf(from), HostPortOf(to));
-  return EqualsIgnoringCase(HostOf(from), HostOf(to)) && (upgrades || same_origin);
+  return EqualsIgnoringCase(HostOfUrl(from), HostOfUrl(to)) && (upgrades || same_origin);
 }
 
 bool LeadsToSamePage(const std::string& from, const std::string& to) {
