@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/config/config.h"
-#include "exporters/redis-sentinel/eyes/connection.h"
+#include "exporters/redis-sentinel/connection_options.h"
 #include "exporters/redis-sentinel/options.h"
 
 // What the configuration says: deployments of Sentinels, each with the masters that they monitor.

@@ -173,6 +173,14 @@ TEST(Rules, FoldersOfAnExporterHaveNoIncludeCycle) {
   }
 }
 
+TEST(Rules, SharedHeadersOfAnExporterIncludeNeitherEyesNorPages) {
+  const std::regex shared(R"(exporters/[^/]+/(config|options|evidence)\.h)");
+  ForEachInclude([&](const Source& s, const std::string& included) {
+    const bool is_eye_or_page = included.find("/eyes/") != included.npos || included.find("/page/") != included.npos;
+    EXPECT_FALSE(is_eye_or_page && std::regex_match(s.path, shared)) << s.path << " includes " << included;
+  });
+}
+
 // Each library is behind one seam: a file and its header.
 TEST(Rules, LibrariesAreIncludedInOnePlace) {
   const std::map<std::string, std::vector<std::string>> places = {

@@ -6,23 +6,11 @@
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
 #include "common/net/stream.h"
-#include "common/secret.h"
 #include "exporters/redis-sentinel/answer_error.h"
+#include "exporters/redis-sentinel/connection_options.h"
 #include "exporters/redis-sentinel/resp.h"
 
 // One session with a Redis node or a Sentinel.
-
-struct RedisConnectionOptions {
-  StreamOptions stream;
-  std::string user;  // empty: the default user
-  Secret password;   // empty: no AUTH
-  std::size_t max_reply_bytes = 4 << 20;  // of the answers to one batch
-  bool operator==(const RedisConnectionOptions&) const = default;
-};
-
-inline bool IsDefaultUser(const RedisConnectionOptions& options) {
-  return options.user.empty() || options.user == "default";
-}
 
 using Batch = std::vector<Command>;
 using Results = std::vector<absl::StatusOr<Reply>>;  // one per command, in order
