@@ -80,7 +80,7 @@ std::string BarsSvg(const std::vector<Bar>& bars, double begin, double end) {
 }
 
 // Ongoing outages and long alerts are cut off, because they would dwarf the rest.
-std::string PictureOf(const Incident& incident) {
+void AddPicture(const Incident& incident, Document& document) {
   std::vector<Bar> bars;
   std::optional<double> last_recovery;
   for (const Outage& outage : incident.outages) {
@@ -95,7 +95,10 @@ std::string PictureOf(const Incident& incident) {
     bars.push_back({AlertName(alert), "alert", alert.begin, alert.end});
     end = std::max(end, std::min(alert.end, limit));
   }
-  return BarsSvg(bars, incident.Begin(), end);
+  const std::size_t left_out = incident.outages.size() + incident.alerts.size() - bars.size();
+  const std::string caption =
+      absl::StrFormat("<p>Only the list below shows the alerts that did not page (%d).</p>\n", left_out);
+  document.Picture(BarsSvg(bars, incident.Begin(), end) + (left_out > 0 ? caption : ""));
 }
 
 }  // namespace
@@ -123,7 +126,7 @@ std::string AlertName(const Alert& alert) {
 
 void AddTimeline(const Incident& incident, Document& document) {
   document.Heading("Timeline (UTC)");
-  document.Picture(PictureOf(incident));
+  AddPicture(incident, document);
   std::vector<Line> lines;
   for (const TimelineEntry& entry : TimelineOf(incident)) lines.push_back({UtcText(entry.time, "%T ") + entry.text});
   document.List(lines);

@@ -106,7 +106,7 @@ ReportCard NextFailureCard(const std::vector<Forecast>& forecasts, const Piholes
   for (auto& forecast : forecasts) {
     if (forecast.by != "part" || std::count(filtering.begin(), filtering.end(), forecast.gone) == 0) continue;
     worst = std::max(worst, forecast.after);
-    if ((many && forecast.after == After::kWorks) || card.rows.size() == kMaxCardRows) continue;
+    if (many && forecast.after == After::kWorks) continue;
     card.rows.emplace_back("If " + forecast.gone + " fails",
                            forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy);
   }

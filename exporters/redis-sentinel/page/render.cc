@@ -86,16 +86,10 @@ std::string SentinelErrors(const DeploymentSnapshot& snapshot) {
 }
 
 std::string MonitoredMasters(const DeploymentSnapshot& snapshot) {
-  constexpr std::size_t kMaxShown = 10;
   std::set<std::string> masters;
   for (auto& [sentinel, seen] : snapshot.sentinel_polls)
     masters.insert(seen.Last()->monitored.begin(), seen.Last()->monitored.end());
-  std::vector<std::string> names(masters.begin(), masters.end());
-  if (names.size() > kMaxShown) {
-    names.resize(kMaxShown);
-    names.push_back("others");
-  }
-  return names.empty() ? "no master" : Joined(names);
+  return masters.empty() ? "no master" : Joined(std::vector(masters.begin(), masters.end()));
 }
 
 ReportCard NoMastersCard(const DeploymentSnapshot& snapshot, const std::string& errors) {

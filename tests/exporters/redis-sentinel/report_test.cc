@@ -187,6 +187,12 @@ TEST(RedisReport, NamesTheMastersThatAreMonitoredInsteadOfAMisspeltOne) {
   EXPECT_EQ(report.now.grade, Grade::kUnknown);
   EXPECT_EQ(RowOf(report.now, "Why"), "No Sentinel monitors 'sohp'; they monitor shop.");
   EXPECT_NE(report.next.grade, Grade::kGood);
+
+  e = SentinelEvidence(1, 1.01, kS1, {});
+  for (int i = 10; i < 40; ++i) std::get<SentinelLook>(e.seen).monitored.push_back("m" + std::to_string(i));
+  Step(d, {e});
+  EXPECT_EQ(RowOf(DescribeDeployment(d, NowAt(2)).at(0).now, "Why"),
+            "No Sentinel monitors 'sohp'; they monitor m10, m11, m12, m13 and 26 others.");
 }
 
 // This happens with resolve-hostnames but without announce-hostnames, after the master's container was restarted.

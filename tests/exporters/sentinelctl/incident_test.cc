@@ -315,4 +315,10 @@ TEST(Incident, IsASelfContainedHtmlPage) {
   EXPECT_THAT(report.markdown(), HasSubstr("\\[a\\](javascript:b) \\*c\\*"));
 }
 
+TEST(IncidentReport, ACrowdedPictureCountsTheAlertsThatItOmits) {
+  Incident incident{.outages = OutagesIn(Failover("a:1", 27.4))};
+  incident.alerts.assign(20, {"PostgresFailover", "P2", "orders", kStart + 30, kStart + 90, true});
+  EXPECT_THAT(ReportOf(incident).Html(), HasSubstr("the alerts that did not page (20)"));
+}
+
 }  // namespace sentinelctl::incident_test
