@@ -243,8 +243,10 @@ void AddMeasurements(const std::vector<Outage>& outages, Document& document) {
     }
     if (MayHaveLostWrites(outage)) {
       const Loss lost = outage.change.lost.value_or(Loss());
+      constexpr std::string_view kLabel = "data loss: ";  // The first column has it already.
+      const std::string value = LossText(outage.change);
       rows.push_back({{outage.Name() + ", data loss"},
-                      {LossText(outage.change)},
+                      {value.starts_with(kLabel) ? value.substr(kLabel.size()) : value},
                       ObjectiveText(lost.low_seconds, lost.high_seconds, outage.rpo_seconds)});
     }
   }
