@@ -54,11 +54,12 @@ FileState FileTracker::StateOfUnknown(const BackupFile& file, const RunReport* r
   if (run != nullptr && run->running() && file.modified + 1 >= run->started) return FileState::kWriting;
   const auto attempt = attempts_.find(file.name);
   const bool was_unfinished = attempt != attempts_.end() && attempt->second.finding.state == FileState::kWriting;
-  // A run that has ended writes no more, unless a read has shown otherwise.
-  const bool run_has_ended = run != nullptr && !run->running() && run->ended() + 1 >= file.modified && !was_unfinished;
-  if (!run_has_ended && !IsSettled(file, now)) return FileState::kWriting;
-  if (was_unfinished && now.at - attempt->second.at < kRetryUnfinished) return FileState::kWriting;
   const Finding* failed = FailedAttempt(file);
+  // A run that has ended writes no more, unless a read of this version has shown otherwise.
+  const bool is_unfinished = was_unfinished && failed != nullptr;
+  const bool run_has_ended = run != nullptr && !run->running() && run->ended() + 1 >= file.modified && !is_unfinished;
+  const bool was_just_read = was_unfinished && now.at - attempt->second.at < kRetryUnfinished;
+  if (!run_has_ended && (!IsSettled(file, now) || was_just_read)) return FileState::kWriting;
   return failed != nullptr ? failed->state : FileState::kUnchecked;
 }
 

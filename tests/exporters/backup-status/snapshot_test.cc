@@ -296,6 +296,20 @@ TEST(BackupSnapshot, APipeMayWriteAfterItsFirstCommandHasExited) {
   EXPECT_TRUE(w.Show(0.2).Is("backup_last_run_success", {}, 0));
 }
 
+TEST(BackupSnapshot, AFileThatWasListedTooEarlyIsReadOnceItIsComplete) {
+  Watched w;
+  BackupFile file = FileOf(0);
+  file.modified = file.start + 60;
+  w.List(61 / kSecondsOfHour, "disk", {file});
+  w.Run(66 / kSecondsOfHour, {.started = file.start, .finished = file.start + 65});
+  w.Read(67 / kSecondsOfHour, file, FileState::kWriting);
+  EXPECT_FALSE(w.backup.NextToRead(HourNow(68 / kSecondsOfHour)));
+  file.modified = file.start + 64;
+  file.version = "v2";
+  w.List(70 / kSecondsOfHour, "disk", {file});
+  EXPECT_TRUE(w.backup.NextToRead(HourNow(70 / kSecondsOfHour)));
+}
+
 // Barman may report for hours that it is waiting for WAL.
 TEST(BackupSnapshot, ABackupThatStaysUnfinishedIsOverdue) {
   Watched w;
