@@ -78,6 +78,18 @@ TEST(ServicePage, ListsEveryAffectedServiceOfAMachineOrCountsIt) {
   EXPECT_THAT(Page({peer}), HasSubstr("master12: " + why + "<br>3 more services are affected."));
 }
 
+TEST(ServicePage, ShowsNoDowntimeIfAnotherServiceWouldStayDown) {
+  PeerState peer = PeerReporting("redis", Grade::kGood, Grade::kWarn, "1");
+  const auto response = std::make_shared<PeerReports>(*peer.response);
+  peer.response = response;
+  auto& forecasts = response->reports[0].forecasts;
+  forecasts = {{"redis", "cache", "machine", "10.0.0.1", After::kTakesOver, "A replica is promoted."}};
+  forecasts[0].seconds = 39;
+  EXPECT_THAT(Page({peer}), testing::ContainsRegex("39(\\.0)? s"));
+  forecasts.push_back({"redis", "queue", "machine", "10.0.0.1", After::kDown, "It has no replica."});
+  EXPECT_THAT(Page({peer}), Not(testing::ContainsRegex("39(\\.0)? s")));
+}
+
 TEST(ServicePage, ShowsUnresponsivePeersAndNoPeerTwice) {
   PeerState silent = PeerReporting("redis", Grade::kGood, Grade::kGood, "2");
   silent.error = "connect 10.0.0.2:1: refused";

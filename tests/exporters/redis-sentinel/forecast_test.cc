@@ -241,6 +241,15 @@ TEST(RedisForecast, AfterADisklessLoadOnlyANewerSnapshotCounts) {
   EXPECT_EQ(hosts.Answer(k1), "yes");
 }
 
+TEST(RedisForecast, ADisklessLoadIsRememberedAfterTheSettingChanges) {
+  Hosts hosts;
+  hosts.settings->loads_diskless = true;
+  hosts.UseSnapshots(20, 5);
+  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
+  hosts.settings->loads_diskless = false;
+  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
+}
+
 TEST(RedisForecast, AnAppendOnlyFileCountsOnlyAfterItsRewrite) {
   Hosts hosts;
   hosts.info[k1].aof_rewriting = true;
