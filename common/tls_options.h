@@ -1,18 +1,18 @@
 #pragma once
 #include <string>
 
-// TLS 1.2 and later, for every client. Files are PEM; they are read when a connection is made, so
-// that renewed certificates need no reload. A key that asks for a passphrase is unusable.
+// The options of every TLS client, which uses TLS 1.2 or later. The PEM files are read for each connection, so that a
+// renewed certificate needs no reload. A key must not have a passphrase.
 struct TlsOptions {
   enum class Verify {
-    kFull,  // the peer's certificate must be trusted, and be for the name (or the address)
-    kCa,    // must be trusted; for whichever name
-    kNone,  // not looked at: encrypted, but whoever sits in between can read it
+    kFull,  // The server's certificate must be trusted, and be valid for its name or address.
+    kCa,    // The certificate must be trusted, but may have any name.
+    kNone,  // The connection is encrypted, but open to a man-in-the-middle attack.
   };
-  std::string ca_file;      // who is trusted; empty: the system's CAs, see ca_store.h
-  std::string cert_file;    // our own certificate, with its chain; empty: none
-  std::string key_file;     // its key; empty: that is in cert_file, too
-  std::string server_name;  // asked for and verified; empty: the host that is dialled
+  std::string ca_file;      // The trusted CAs. If it is empty, those of the system apply: see ca_store.h.
+  std::string cert_file;    // The client's certificate with its chain, if it has one.
+  std::string key_file;     // Its key. If it is empty, cert_file contains the key.
+  std::string server_name;  // The name to request and verify. If it is empty, the host's name is used.
   Verify verify = Verify::kFull;
   bool operator==(const TlsOptions&) const = default;
 };

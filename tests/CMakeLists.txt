@@ -5,7 +5,7 @@ find_package(GTest REQUIRED)
 add_library(test_flags INTERFACE)
 target_link_libraries(test_flags INTERFACE flags GTest::gtest GTest::gmock GTest::gtest_main)
 target_compile_definitions(test_flags INTERFACE SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-target_compile_options(test_flags INTERFACE $<IF:$<BOOL:${SANITIZE}$<TARGET_PROPERTY:RECKONS>>,-O1,-O0>)
+target_compile_options(test_flags INTERFACE $<IF:$<BOOL:${SANITIZE}$<TARGET_PROPERTY:OPTIMISED>>,-O1,-O0>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # False alarms: on std::optional, and that _FORTIFY_SOURCE does nothing without optimisation.
   target_compile_options(test_flags INTERFACE -Wno-maybe-uninitialized -Wno-cpp
@@ -65,7 +65,7 @@ endfunction()
 
 # tests_of(NAME PARTS LIBRARY... [LAST]): tests/exporters/NAME/*_test.cc as the program NAME_test. Its tests run in so many parts
 # side by side: what takes them long is waiting. The last ones are compiled with all that is left, or a core would be idle.
-# Only worlds_test.cc and *_property_test.cc reckon, in thousands of generated cases. They are optimised, and a program of
+# Only simulation_test.cc and *_property_test.cc run thousands of generated cases. They are optimised, and a program of
 # their own, or the linker would take the functions that others did not optimise.
 function(tests_of name parts)
   cmake_parse_arguments(PARSE_ARGV 2 the "LAST" "" "")
@@ -78,14 +78,14 @@ function(tests_of name parts)
     set(folder common)
   endif()
   file(GLOB sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
-  file(GLOB worlds CONFIGURE_DEPENDS ${folder}/worlds_test.cc ${folder}/*_property_test.cc)
+  file(GLOB simulations CONFIGURE_DEPENDS ${folder}/simulation_test.cc ${folder}/*_property_test.cc)
   set(programs ${name}_test)
-  if(worlds)
-    list(REMOVE_ITEM sources ${worlds})
-    list(APPEND programs ${name}_worlds_test)
-    test_program(${name}_worlds_test ${worlds})
-    set_target_properties(${name}_worlds_test PROPERTIES RECKONS 1)
-    checks(${name}_worlds unit AFTER ${compiled} COMMAND ${name}_worlds_test)
+  if(simulations)
+    list(REMOVE_ITEM sources ${simulations})
+    list(APPEND programs ${name}_simulation_test)
+    test_program(${name}_simulation_test ${simulations})
+    set_target_properties(${name}_simulation_test PROPERTIES OPTIMISED 1)
+    checks(${name}_simulation unit AFTER ${compiled} COMMAND ${name}_simulation_test)
   endif()
   test_program(${name}_test ${sources})
   foreach(program ${programs})

@@ -95,9 +95,9 @@ struct Report {
 
 std::vector<Story> NewestFirst(std::vector<Story> stories);
 
-// Returns the events that the log has yet to report: those missing from `told`, or worded differently there. A change
-// of the figures alone does not count. Replaces `told` with `stories`.
-std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& told);
+// Returns the events that the log has yet to report: those missing from `logged`, or worded differently there. A change
+// of the figures alone does not count. Replaces `logged` with `stories`.
+std::vector<Story> TakeNews(std::vector<Story> stories, std::vector<Story>& logged);
 
 // Formats a time in UTC, with the date unless it is today: "03:06:02", "17 Dec 13:10".
 std::string ClockText(double unix_seconds, const Now& now);

@@ -35,7 +35,7 @@ struct SqlLook {
   bool goodbye = false;  // the session ended because the server was told to stop
   std::string error = {};  // why it is not kAnswered, in the server's own words
   // Somebody else saw it, while the member's own address was silent, for this reason.
-  std::string own_way_failed = {};
+  std::string direct_path_error = {};
   // The rest is known when answer is kAnswered.
   bool in_recovery = false, read_only = false;  // read_only: default_transaction_read_only, for all
   std::string system_identifier;

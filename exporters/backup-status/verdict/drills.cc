@@ -17,7 +17,7 @@ void Drills::Configure(std::vector<DrillOptions> options) {
   ++targets_revision_;
 }
 
-// One that goes on says nothing yet, but what it says of those before it counts.
+// A running drill has no result yet, but its report still has the time of the last success.
 void Drills::Step(const DrillEvidence& e, const Now&) {
   read_at_[e.drill] = e.end;
   if (!e.report) return;

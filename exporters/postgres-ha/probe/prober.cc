@@ -70,9 +70,9 @@ PostgresProber::Polled PostgresProber::ReadPolls() const {
     const SqlLook& poll = *member.sql;
     Polled polled{absl::OkStatus(), poll.version, member.server.start_unix_seconds};
     if (!member.poll.failing_since) return polled;
-    const bool may_be_busy = IsTimeout(poll.answer) || !poll.own_way_failed.empty();
+    const bool may_be_busy = IsTimeout(poll.answer) || !poll.direct_path_error.empty();
     if (!may_be_busy || Clock::now() - *member.poll.failing_since >= kSilenceUntilDown)
-      polled.status = absl::UnavailableError(poll.own_way_failed.empty() ? poll.error : poll.own_way_failed);
+      polled.status = absl::UnavailableError(poll.direct_path_error.empty() ? poll.error : poll.direct_path_error);
     return polled;
   });
 }

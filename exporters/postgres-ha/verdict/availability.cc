@@ -136,7 +136,7 @@ Availability::RoundResult Availability::ObserveMember(const Membership& members,
   RoundResult changes;
   if (auto round = round_.Add(poll.eye, attempt, poll.begin)) {
     // A failure of the exporter's own path does not prove that the member was down. A failure of the port does.
-    if (!member.sql->own_way_failed.empty() && write_port_failed_)
+    if (!member.sql->direct_path_error.empty() && write_port_failed_)
       round->failed_begin = std::min(round->failed_begin, *write_port_failed_);
     changes = Conclude(members, *round, poll.end, now);
   }

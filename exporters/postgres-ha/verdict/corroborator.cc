@@ -23,7 +23,7 @@ std::string PathError(const SqlLook& failed) {
 // Returns what `working` observed, as if the path of `failed` had observed it.
 Evidence Substitute(const Evidence& failed, const Evidence& working) {
   SqlLook look = *OpenSessionPoll(working);
-  look.own_way_failed = PathError(std::get<SqlLook>(failed.seen));
+  look.direct_path_error = PathError(std::get<SqlLook>(failed.seen));
   return {{failed.eye, working.begin, working.end}, failed.member, std::move(look)};
 }
 

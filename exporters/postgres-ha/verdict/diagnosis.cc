@@ -146,8 +146,8 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members)
     if (m.responds && m.canary.denied) causes.push_back({cause::Of(Answer::kDenied), m.label});
   for (auto& m : cluster.members)
-    if (m.responds && !m.sql->own_way_failed.empty())
-      causes.push_back({&cause::kDirectPathFails, m.label, m.sql->own_way_failed});
+    if (m.responds && !m.sql->direct_path_error.empty())
+      causes.push_back({&cause::kDirectPathFails, m.label, m.sql->direct_path_error});
   for (auto& m : cluster.members)
     if (m.responds && m.Writable() && m.sql->hides_read_only) causes.push_back({&cause::kReadOnlyHidden, m.label});
   for (auto& m : cluster.members)

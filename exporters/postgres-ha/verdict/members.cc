@@ -95,7 +95,7 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
     m.poll.no_network_since.reset();
   else if (!m.poll.no_network_since)
     m.poll.no_network_since = time.begin;
-  if (look.answer == Answer::kAnswered && look.own_way_failed.empty())
+  if (look.answer == Answer::kAnswered && look.direct_path_error.empty())
     m.poll.failing_since.reset();
   else if (!m.poll.failing_since)
     m.poll.failing_since = time.begin;

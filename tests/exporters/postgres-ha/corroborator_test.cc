@@ -38,9 +38,9 @@ TEST_F(Corroboration, WorkingPathStandsInForFailedPath) {
   ASSERT_EQ(released_.size(), 4u);
   EXPECT_EQ(released_[3].eye, "a");
   EXPECT_TRUE(SqlOf(released_[3]).Writable());
-  EXPECT_EQ(SqlOf(released_[3]).own_way_failed, "connection refused");
+  EXPECT_EQ(SqlOf(released_[3]).direct_path_error, "connection refused");
   Add({Poll("a", 2, 1)});
-  EXPECT_EQ(SqlOf(released_.back()).own_way_failed, "");
+  EXPECT_EQ(SqlOf(released_.back()).direct_path_error, "");
 }
 
 TEST_F(Corroboration, OutageOnAllPathsIsReleasedUnchanged) {

@@ -23,7 +23,7 @@
 
 using namespace std::chrono_literals;
 
-namespace worlds_test {
+namespace simulation_test {
 
 // All faults begin at kFrom. The cluster is healthy until then.
 constexpr double kFrom = 10, kTo = 55, kNever = 1e9;
@@ -643,7 +643,7 @@ std::vector<World> AllWorlds() {
 // The known wrong results, with the number of affected cases. This list may only get shorter.
 const std::map<std::string, std::size_t> kWrong = {};
 
-TEST(Worlds, EveryVerdictMatchesTheSimulation) {
+TEST(Simulation, EveryVerdictMatchesTheSimulation) {
   const std::vector<World> worlds = AllWorlds();
   std::map<std::string, std::vector<World>> wrong;
   std::size_t judged = 0;
@@ -659,4 +659,4 @@ TEST(Worlds, EveryVerdictMatchesTheSimulation) {
   }
 }
 
-}  // namespace worlds_test
+}  // namespace simulation_test

@@ -10,7 +10,7 @@
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "tests/exporters/redis-sentinel/watcher.h"
 
-namespace worlds_test {
+namespace simulation_test {
 
 constexpr double kChange = 12, kEnd = 52;
 
@@ -398,10 +398,10 @@ std::set<std::string> Judge(const World& world, unsigned seed) {
   return broken;
 }
 
-class RedisWorlds : public testing::TestWithParam<int> {};
+class RedisSimulation : public testing::TestWithParam<int> {};
 
 // SHOW_WORLDS="path open, 3 Sentinels" prints the matching combinations that fail.
-TEST_P(RedisWorlds, ReportsMatchTheSimulation) {
+TEST_P(RedisSimulation, ReportsMatchTheSimulation) {
   const char* shown = std::getenv("SHOW_WORLDS");
   const Truth truth = Truths()[static_cast<std::size_t>(GetParam())];
   std::map<std::string, int> wrong;
@@ -421,6 +421,6 @@ TEST_P(RedisWorlds, ReportsMatchTheSimulation) {
       }
   for (auto& [what, n] : wrong) ADD_FAILURE() << what << ", in " << n << " worlds";
 }
-INSTANTIATE_TEST_SUITE_P(All, RedisWorlds, testing::Range(0, static_cast<int>(Truths().size())));
+INSTANTIATE_TEST_SUITE_P(All, RedisSimulation, testing::Range(0, static_cast<int>(Truths().size())));
 
-}  // namespace worlds_test
+}  // namespace simulation_test

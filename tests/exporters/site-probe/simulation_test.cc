@@ -10,7 +10,7 @@
 
 #include "tests/exporters/site-probe/replay.h"
 
-namespace worlds_test {
+namespace simulation_test {
 
 // Everything is healthy until kFrom, and the verdict then has kSettled seconds to notice a change.
 constexpr double kFrom = 40, kSettled = 30, kTo = 100, kEvery = 2;
@@ -350,7 +350,7 @@ std::string Faults(const World& world) {
               : "");
 }
 
-TEST(Worlds, EveryScenarioIsReportedCorrectly) {
+TEST(Simulation, EveryScenarioIsReportedCorrectly) {
   int worlds = 0;
   for (int truth = 0; truth < static_cast<int>(Truth::kCount); ++truth) {
     for (unsigned own = 0; own < kAllOwns; ++own) {
@@ -367,4 +367,4 @@ TEST(Worlds, EveryScenarioIsReportedCorrectly) {
   printf("%d worlds\n", worlds);
 }
 
-}  // namespace worlds_test
+}  // namespace simulation_test

@@ -12,7 +12,7 @@
 #include "exporters/pihole/eyes/well_known_ads.h"
 #include "tests/exporters/pihole/replay.h"
 
-namespace worlds_test {
+namespace simulation_test {
 
 using namespace std::chrono_literals;
 
@@ -384,7 +384,7 @@ std::vector<World> Worlds() {
   return worlds;
 }
 
-TEST(PiholeWorlds, EveryScenarioIsReportedCorrectly) {
+TEST(PiholeSimulation, EveryScenarioIsReportedCorrectly) {
   int worlds = 0, wrong = 0;
   std::map<std::string, int> laws;
   for (const World& world : Worlds()) {
@@ -400,4 +400,4 @@ TEST(PiholeWorlds, EveryScenarioIsReportedCorrectly) {
   EXPECT_EQ(wrong, 0);
 }
 
-}  // namespace worlds_test
+}  // namespace simulation_test

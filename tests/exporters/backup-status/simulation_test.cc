@@ -9,7 +9,7 @@
 #include "exporters/backup-status/listed_file.h"
 #include "tests/exporters/backup-status/replay.h"
 
-namespace worlds_test {
+namespace simulation_test {
 
 constexpr double kMinute = 60, kHour = 3600, kDay = 86'400;
 
@@ -238,7 +238,7 @@ std::string Wrong(const World& world, const Page& page, const Run& newest) {
   return "";
 }
 
-TEST(BackupWorlds, EveryCombinationIsJudgedCorrectly) {
+TEST(BackupSimulation, EveryCombinationIsJudgedCorrectly) {
   std::mt19937 random(20'261'224);
   auto any = [&](int n) { return static_cast<int>(random() % static_cast<unsigned>(n)); };
   std::map<std::string, std::pair<int, std::string>> wrong;  // by kind: how many, and an example
@@ -268,4 +268,4 @@ TEST(BackupWorlds, EveryCombinationIsJudgedCorrectly) {
     ADD_FAILURE() << kind << " (" << found.first << " times, first: " << found.second << ")";
 }
 
-}  // namespace worlds_test
+}  // namespace simulation_test
