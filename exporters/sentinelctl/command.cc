@@ -36,6 +36,18 @@ absl::Status ReadSelector(CommandLine& command) {
   return absl::OkStatus();
 }
 
+absl::Status ReadKeptLabels(CommandLine& command) {
+  for (const std::string& label : FindFlag(command.flags, "keep-label").given) {
+    if (!IsName(label, "_")) return OptionError("keep-label", "needs the name of a label, not '" + label + "'");
+    const bool separates_observers = label == "job" || label == "instance";
+    if (separates_observers || TargetLabels({{{label, "x"}}, {}}).empty())
+      return OptionError("keep-label", "needs a label that separates environments, which " + label + " does not");
+    command.kept_labels.insert(label);
+  }
+  if (command.Has("keep-label") && !command.Has("prometheus")) return OptionError("keep-label", "needs --prometheus");
+  return absl::OkStatus();
+}
+
 absl::Status ReadHeaders(CommandLine& command) {
   for (const std::string& header : FindFlag(command.flags, "header").given) {
     const std::string name = header.substr(0, header.find(':'));
@@ -86,6 +98,7 @@ std::vector<Flag> WithConnectionFlags(std::vector<Flag> flags) {
   const Flag connection[] = {
       {"prometheus", "URL", "Prometheus, or a server with its query API"},
       {"select", "LABEL=VALUE", "use only series with this label, such as namespace=prod; repeatable"},
+      {"keep-label", "LABEL", "a further label that separates environments, such as cluster; repeatable"},
       {"login", "FILE", "a file with user:password; default: $SENTINELCTL_LOGIN, then ~/.netrc"},
       {"bearer-token-file", "FILE", "a file with a bearer token; default: $SENTINELCTL_TOKEN"},
       {"tenant", "ID", "the header X-Scope-OrgID, for Mimir and Cortex"},
@@ -108,7 +121,7 @@ absl::StatusOr<CommandLine> ReadCommandLine(const std::vector<std::string_view>&
   for (const Flag& flag : flags)
     if (std::count(flag.given.begin(), flag.given.end(), "") > 0) return OptionError(flag.name, "needs a value");
   CommandLine command{std::move(flags), *std::move(operands)};
-  for (const auto read : {ReadServer, ReadSelector, ReadHeaders, ReadCredentials})
+  for (const auto read : {ReadServer, ReadSelector, ReadKeptLabels, ReadHeaders, ReadCredentials})
     if (const absl::Status status = read(command); !status.ok()) return status;
   return command;
 }

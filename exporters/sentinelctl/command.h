@@ -5,6 +5,7 @@
 
 #include "common/app/flags.h"
 #include "exporters/sentinelctl/client.h"
+#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/series.h"
 
 // The options, output and exit statuses that the commands share.
@@ -26,6 +27,7 @@ struct CommandLine {
   // From the connection options:
   std::string prometheus = {};
   Labels selector = {};
+  LabelNames kept_labels = kDefaultKeptLabels;
   Access access = {};
 
   bool Has(std::string_view name) const { return !FindFlag(flags, name).given.empty(); }

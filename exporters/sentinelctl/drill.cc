@@ -107,11 +107,12 @@ void Announce(const std::string& text) {
 }
 
 // A drill must not be scored by the measurements of another environment, nor silence its alerts.
-absl::Status CheckOneEnvironment(const DrillQueries& queries) {
-  const auto inventory = queries.Run(kInventoryQuery);
+absl::Status CheckOneEnvironment(const DrillQueries& queries, const LabelNames& kept) {
+  const auto inventory = queries.Run(InventoryQuery(kept));
   if (!inventory.ok()) return inventory.status();
   std::vector<std::string> names;
-  for (const Labels& environment : SeparateEnvironments(*inventory)) names.push_back(EnvironmentText(environment));
+  for (const Labels& environment : SeparateEnvironments(*inventory, kept))
+    names.push_back(EnvironmentText(environment));
   if (names.size() == 1) return absl::OkStatus();
   return absl::InvalidArgumentError("choose an environment with --select: " + Join(names, "; "));
 }
@@ -255,7 +256,8 @@ absl::StatusOr<int> Drill(const DrillOptions& options, const std::vector<std::st
   queries.SetScope(*scope);
   if (std::getenv("SENTINEL_REPORT_DETAILS") != nullptr) return ScoreDrill(options, *scope, queries, stop, deadline);
 
-  if (const absl::Status status = CheckOneEnvironment(queries); !status.ok()) return status;
+  if (const absl::Status status = CheckOneEnvironment(queries, options.command.kept_labels); !status.ok())
+    return status;
   if (options.alertmanager)
     if (const auto body = Request(*options.alertmanager, {.url = "/api/v2/status"}, &stop); !body.ok())
       return body.status();

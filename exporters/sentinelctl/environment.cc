@@ -33,9 +33,9 @@ std::string_view FirstToken(std::string_view query) {
 
 }  // namespace
 
-Labels EnvironmentOf(const Series& series) {
+Labels EnvironmentOf(const Series& series, const LabelNames& kept) {
   Labels environment;
-  for (const char* name : {"namespace", "env", "environment", "team"}) environment[name] = series.Label(name);
+  for (const std::string& name : kept) environment[name] = series.Label(name);
   return environment;
 }
 
@@ -46,14 +46,19 @@ std::string EnvironmentText(const Labels& environment) {
   return pairs.empty() && !environment.empty() ? "no environment labels" : Join(pairs, ", ");
 }
 
-std::vector<Labels> SeparateEnvironments(const std::vector<Series>& inventory) {
+std::string InventoryQuery(const LabelNames& kept) {
+  return "count by (service, exported_service, scope, backup, " + Join({kept.begin(), kept.end()}, ", ") + ") " +
+         R"(({__name__=~"ha_look_interval_seconds|ha_service_up|backup_deadline_timestamp_seconds"}))";
+}
+
+std::vector<Labels> SeparateEnvironments(const std::vector<Series>& inventory, const LabelNames& kept) {
   std::set<Labels> all;
   std::map<std::string, std::set<Labels>> by_name;
   for (const Series& series : inventory) {
     const std::string name = series.labels.contains("backup") ? "backup " + series.Label("backup")
                                                               : series.Label("service") + " " + series.Label("scope");
-    by_name[name].insert(EnvironmentOf(series));
-    all.insert(EnvironmentOf(series));
+    by_name[name].insert(EnvironmentOf(series, kept));
+    all.insert(EnvironmentOf(series, kept));
   }
   const bool ambiguous = std::any_of(by_name.begin(), by_name.end(), [](auto& item) { return item.second.size() > 1; });
   if (!ambiguous) return {Labels()};

@@ -1,29 +1,31 @@
 #pragma once
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "exporters/sentinelctl/series.h"
 
-// One Prometheus may hold services of the same name, such as production and staging. As in the alert rules, the labels
-// namespace, env, environment and team distinguish them. Other labels distinguish observers of one service.
+// One Prometheus may hold services of the same name, such as production and staging. As in the alert rules, the kept
+// labels distinguish them. Other labels distinguish observers of one service.
 
 namespace sentinelctl {
 
-// Returns all four labels. One that the series lacks is empty, which in a matcher means "absent".
-Labels EnvironmentOf(const Series& series);
+using LabelNames = std::set<std::string>;
+inline const LabelNames kDefaultKeptLabels = {"namespace", "env", "environment", "team"};
+
+// Returns all kept labels. One that the series lacks is empty, which in a matcher means "absent".
+Labels EnvironmentOf(const Series& series, const LabelNames& kept);
 
 // Returns "env=prod, namespace=shop", without the empty labels. If all are empty, it says so.
 std::string EnvironmentText(const Labels& environment);
 
 // Lists the monitored services and backups with their environments.
-inline constexpr char kInventoryQuery[] =
-    "count by (service, exported_service, scope, backup, namespace, env, environment, team) "
-    R"(({__name__=~"ha_look_interval_seconds|ha_service_up|backup_deadline_timestamp_seconds"}))";
+std::string InventoryQuery(const LabelNames& kept);
 
 // Returns the environments that must be evaluated separately. If no name occurs in two of them, the result is one empty
 // selector, because a deployment may well have its database and its cache in different namespaces.
-std::vector<Labels> SeparateEnvironments(const std::vector<Series>& inventory);
+std::vector<Labels> SeparateEnvironments(const std::vector<Series>& inventory, const LabelNames& kept);
 
 // Returns `a="b",c="d"`.
 std::string Matchers(const Labels& labels);

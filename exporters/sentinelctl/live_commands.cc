@@ -73,8 +73,8 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
   const Deadline deadline = Deadline::In(kSnapshotTimeout);
   Snapshot snapshot = ReadExporters(command.access, options.exporters, deadline);
   if (!command.prometheus.empty()) {
-    const Snapshot stored =
-        ReadPrometheus({command.access, command.prometheus, command.selector, deadline}, options.max_age);
+    const Snapshot stored = ReadPrometheus({command.access, command.prometheus, command.selector, deadline},
+                                           command.kept_labels, options.max_age);
     snapshot.forecasts.insert(snapshot.forecasts.end(), stored.forecasts.begin(), stored.forecasts.end());
     snapshot.gaps.insert(snapshot.gaps.end(), stored.gaps.begin(), stored.gaps.end());
   }

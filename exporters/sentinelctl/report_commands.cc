@@ -65,15 +65,16 @@ absl::StatusOr<std::vector<EnvironmentClient>> ConnectToEnvironments(const Comma
   const auto client = [&](Duration timeout) {
     return Prometheus(command.access, command.prometheus, command.selector, Deadline::In(timeout));
   };
+  const std::string query = InventoryQuery(command.kept_labels);
   // The first query has a short timeout, so that an unreachable server is reported soon.
-  auto inventory = client(kConnectTimeout).At(to, kInventoryQuery);
+  auto inventory = client(kConnectTimeout).At(to, query);
   if (!inventory.ok()) return inventory.status();
   const Prometheus prometheus = client(kReportTimeout);
-  const auto earlier = prometheus.Between(from, to, std::max(300.0, std::ceil((to - from) / 2000)), kInventoryQuery);
+  const auto earlier = prometheus.Between(from, to, std::max(300.0, std::ceil((to - from) / 2000)), query);
   if (!earlier.ok()) return earlier.status();
   inventory->insert(inventory->end(), earlier->begin(), earlier->end());
   std::vector<EnvironmentClient> clients;
-  for (const Labels& environment : SeparateEnvironments(*inventory))
+  for (const Labels& environment : SeparateEnvironments(*inventory, command.kept_labels))
     clients.push_back({EnvironmentText(environment), prometheus.Within(environment)});
   return clients;
 }

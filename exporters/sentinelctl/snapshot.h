@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "common/verdict/peer_reports.h"
+#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 
 // The current state and forecasts of all services, read from the exporters or from Prometheus.
@@ -37,6 +38,6 @@ Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>&
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);
 
 // Reads the forecasts from samples of at most `max_age`. Prometheus has their outcomes, but not their checklists.
-Snapshot ReadPrometheus(const Prometheus& prometheus, Duration max_age);
+Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Duration max_age);
 
 }  // namespace sentinelctl

@@ -50,13 +50,13 @@ std::map<Labels, LastScrape> LastScrapes(const std::vector<Series>& recent) {
   return scrapes;
 }
 
-// Returns an unknown forecast for the failure that `series` is about.
-ReportedForecast FailureOf(const Series& series, bool name_environment) {
+// Returns an unknown forecast for the failure that `series` is about. `named` are the labels that name its environment.
+ReportedForecast FailureOf(const Series& series, const LabelNames& named) {
   const auto exporter = ParseHostPort(series.Label("instance"), 80);
   return {{series.Label("service"), series.Label("scope"), ByNamed(series.Label("by")), series.Label("gone")},
           exporter.ok() ? exporter->host : series.Label("instance"),
           {},
-          name_environment ? EnvironmentText(EnvironmentOf(series)) : ""};
+          EnvironmentText(EnvironmentOf(series, named))};
 }
 
 void ReadOutcome(const Series& series, const LastScrape& scrape, Forecast& forecast) {
@@ -90,7 +90,7 @@ void AddOnce(ReportedForecast forecast, std::set<std::string>& added, Snapshot& 
 
 // Whether an old forecast is obsolete rather than missing: its target is still scraped, or the same forecast now comes
 // from another Prometheus replica or from a pod that replaced the exporter.
-bool IsSuperseded(const Series& old, const std::map<Labels, LastScrape>& scrapes) {
+bool IsSuperseded(const Series& old, const std::map<Labels, LastScrape>& scrapes, const LabelNames& kept) {
   const auto without_address = [](Labels labels) {
     labels.erase("instance");
     labels.erase("pod");
@@ -99,7 +99,8 @@ bool IsSuperseded(const Series& old, const std::map<Labels, LastScrape>& scrapes
   const Labels target = TargetLabels(old);
   return scrapes.contains(target) || std::any_of(scrapes.begin(), scrapes.end(), [&](auto& scrape) {
            const auto same = scrape.second.find(FailureKey("ha_without", old));
-           if (same == scrape.second.end() || EnvironmentOf(*same->second) != EnvironmentOf(old)) return false;
+           if (same == scrape.second.end() || EnvironmentOf(*same->second, kept) != EnvironmentOf(old, kept))
+             return false;
            return same->second->Label("instance") == old.Label("instance") ||
                   without_address(scrape.first) == without_address(target);
          });
@@ -117,7 +118,7 @@ void AddUndiscovered(const LastScrape& scrape, std::set<std::string>& gaps) {
 
 }  // namespace
 
-Snapshot ReadPrometheus(const Prometheus& prometheus, Duration max_age) {
+Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Duration max_age) {
   const int max_age_seconds = static_cast<int>(std::ceil(Seconds(max_age)));
   // The earlier forecasts come first, so that a target that appears between the queries is not taken for a stale one.
   const auto earlier = prometheus.At(std::nullopt, kEarlierForecasts);
@@ -128,20 +129,20 @@ Snapshot ReadPrometheus(const Prometheus& prometheus, Duration max_age) {
   Snapshot snapshot;
   std::set<std::string> added;
   std::set<std::string> gaps;
-  const bool name_environments = SeparateEnvironments(*earlier).size() > 1;
+  const LabelNames named = SeparateEnvironments(*earlier, kept).size() > 1 ? kept : LabelNames();
   const auto scrapes = LastScrapes(*recent);
   for (auto& [target, scrape] : scrapes) {
     AddUndiscovered(scrape, gaps);
     for (auto& [key, series] : scrape) {
       if (key[0] != "ha_without") continue;
-      ReportedForecast forecast = FailureOf(*series, name_environments);
+      ReportedForecast forecast = FailureOf(*series, named);
       ReadOutcome(*series, scrape, forecast);
       AddOnce(std::move(forecast), added, snapshot);
     }
   }
   for (const Series& series : *earlier) {
-    if (IsSuperseded(series, scrapes)) continue;
-    ReportedForecast forecast = FailureOf(series, name_environments);
+    if (IsSuperseded(series, scrapes, kept)) continue;
+    ReportedForecast forecast = FailureOf(series, named);
     forecast.why = "Prometheus has no forecast from " + series.Label("instance") + " of the last " +
                    RoundedInWords(max_age_seconds) + ".";
     forecast.stale = true;

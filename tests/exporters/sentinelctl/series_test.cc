@@ -31,9 +31,9 @@ TEST(Environment, IsSeparateOnlyIfANameOccursTwice) {
   };
   std::vector<Series> inventory = {service("redis", "cache", "a"), service("redis", "cache", "b"),
                                    service("postgres", "db", "a")};
-  EXPECT_EQ(SeparateEnvironments(inventory), std::vector<Labels>(1));
+  EXPECT_EQ(SeparateEnvironments(inventory, kDefaultKeptLabels), std::vector<Labels>(1));
   inventory.push_back(service("redis", "staging", "a"));
-  EXPECT_EQ(SeparateEnvironments(inventory).size(), 3u);
+  EXPECT_EQ(SeparateEnvironments(inventory, kDefaultKeptLabels).size(), 3u);
 }
 
 TEST(Document, KeepsOutsideTextFromBecomingMarkdown) {
