@@ -43,7 +43,9 @@ std::set<std::string> WordsOf(const std::string& text) {
 std::string NameOfSeries(const Series& series, const Series& target) {
   std::string labels;
   for (auto& [name, value] : series.labels) {
-    if (name == "__name__" || target.Label(name) == value) continue;
+    // With honor_labels, a Kubernetes Service may have the same name as the exporter's own `service`.
+    const bool is_own = name == "service" && series.Label("__name__").starts_with("ha_");
+    if (name == "__name__" || (target.Label(name) == value && !is_own)) continue;
     labels += (labels.empty() ? "" : ",") + name + "=\"";
     for (char c : value) labels += c == '"' || c == '\\' ? std::string("\\") + c : std::string(1, c);
     labels += "\"";
