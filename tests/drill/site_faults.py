@@ -1,4 +1,4 @@
-"""Sites behind a public name: the preferred one is lost, DNS sends clients to the other, and back."""
+"""Site drills: the preferred site fails, and DNS for the public name sends clients to the other site and back."""
 import statistics
 import time
 
@@ -7,7 +7,7 @@ import measured
 import site_truth
 
 SITE, OTHER = "on-premise", "cloud"
-PACE_S, TIMEOUT_S = 1, 1            # as the lab's configuration has them
+PACE_S, TIMEOUT_S = 1, 1            # These match the lab's configuration.
 MID_ERROR_S, MEDIAN_ERROR_S, LOOSE_S = 1.5, 0.5, 60
 FAULTS = {"killed": ("fault", "killed"), "hung": ("fault", "hung"), "cut": ("cut",)}
 ENDS = {"cut": ("heal",), "fault": ("fault", "normal")}
@@ -27,7 +27,7 @@ def leads_home(page, resolver):
 
 
 def ready(lab, exporter):
-    """Waits until every client is served by the preferred site; returns the page."""
+    """Waits until every client is served by the preferred site, and returns the metrics page."""
     everybody = (SITE, OTHER, "all", *lab.resolvers)
 
     def well():
@@ -38,7 +38,8 @@ def ready(lab, exporter):
 
 
 class Watch:
-    """The page while something goes on, and the newest value of what is gone afterwards."""
+    """Scrapes during a fault, and records the modes and the last expected failover time, which disappears
+    afterwards."""
 
     def __init__(self, exporter):
         self.exporter, self.expected, self.modes = exporter, None, []
@@ -64,7 +65,7 @@ def over(before, who):
 
 
 def judge_policy(lab, watch, page, before, began, strict):
-    """What is wrong with what the exporter says of the provider. `began`: Unix time of the fault."""
+    """Returns the errors in the exporter's metrics about the DNS provider. `began` is the fault's Unix time."""
     changed = next(unix for site, _, unix in lab.changes() if site == OTHER and unix > began)
     seen = page.get("site_failover_phase_timestamp_seconds", phase="dns_flip")
     if watch.expected is None or seen is None:
@@ -95,7 +96,7 @@ def judge_kind(page, before, kind):
 
 
 def show_outages(name, page, clients, since, strict):
-    """A row for each scope; whether all are right, and by how much their best estimates are off."""
+    """Prints a row for each scope. Returns whether all are right, and the errors of the best estimates."""
     truths = {client.resolver: client.outage(since) for client in clients}
     of_clients = [truth for who, truth in truths.items() if who in labs.SiteLab.resolvers]
     lengths = {who: site_truth.length([truth]) for who, truth in truths.items()}
@@ -115,8 +116,8 @@ def show_outages(name, page, clients, since, strict):
 
 
 def lose(lab, exporter, name, strict=True):
-    """A failover and a failback; as show_outages. Unless `strict` the machine may be as busy as it likes: then
-    the bounds must hold, however wide they are."""
+    """Causes a failover and a failback, and returns the same as show_outages. Without `strict`, the machine may be
+    under any load: the bounds must contain the true value, but may be of any width."""
     before = ready(lab, exporter)
     verb, *state = FAULTS[name]
     watch = Watch(exporter)
@@ -127,7 +128,7 @@ def lose(lab, exporter, name, strict=True):
         time.sleep(3)
         since, began = time.monotonic(), time.time()
         lab.do("site", verb, SITE, *state)
-        # The site comes back before the resolver that overrides the TTL has left it.
+        # The site recovers before the resolver that overrides the TTL has switched to the other site.
         most = 4 * int(lab["INTERVAL"]) + int(lab["TTL"]) + 30
         for cache in ("cache1", "cache2"):
             page = watch.until(most, f"clients of {cache} are served elsewhere", over(before, cache))
@@ -150,7 +151,7 @@ def lose(lab, exporter, name, strict=True):
 
 
 def isolated(lab, exporter):
-    """The observer loses everybody; clients do not."""
+    """Cuts the exporter off from all other machines, while the clients remain connected."""
     before = ready(lab, exporter)
     lab.do("site", "cut", "observer")
     try:
@@ -187,5 +188,5 @@ ON_MACHINES = ("sites",)
 
 
 def interval_of(name):
-    """Of the provider's checks, seconds."""
+    """Returns the interval of the provider's health checks, in seconds."""
     return 30 if name == "sites-real-time" else 3

@@ -1,4 +1,5 @@
-"""Who knows the truth: clients that ask their resolver for the public name and then that site, every 100 ms."""
+"""Reference clients that measure the real outage. Every 100 ms, each resolves the public name and sends a request
+to the resulting site."""
 import http.client
 import threading
 import time
@@ -17,8 +18,8 @@ class Attempt:
 
 
 class Client:
-    """Threads that take turns, so that one that waits for a silent site delays none. `resolver`: whom it asks,
-    or the site to which it always goes."""
+    """Sends requests from several threads in turn, so that a request to an unresponsive site delays no other.
+    `resolver` is the resolver to query, or the name of a site that the client always uses."""
 
     def __init__(self, lab, resolver):
         self.lab, self.resolver, self.attempts = lab, resolver, []
@@ -64,8 +65,8 @@ class Client:
         return any(attempt.served for attempt in list(self.attempts))
 
     def outage(self, since):
-        """The longest time without an answer that ended after `since`: the last answer before it, the first and
-        the last attempt that failed, and the first answer after it."""
+        """Finds the longest period without a response that ended after `since`. Returns the last success before
+        it, its first and last failed attempts, and the first success after it."""
         served = sorted((a for a in list(self.attempts) if a.served), key=lambda a: a.end)
         before, after = max(((a, b) for a, b in zip(served, served[1:]) if b.end > since),
                             key=lambda pair: pair[1].end - pair[0].end)
@@ -76,7 +77,8 @@ class Client:
 
 
 def length(outages):
-    """Least, best and most seconds for which any of these clients was not served, if their outages overlap."""
+    """Returns the lower bound, the best estimate and the upper bound of the seconds during which any of these
+    clients was not served. Their outages must overlap."""
     before, first, last, after = zip(*outages)
     return (max(0.0, max(a.begin for a in last) - min(a.begin for a in first)),
             max(a.end for a in after) - min(a.end for a in before),

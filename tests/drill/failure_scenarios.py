@@ -1,4 +1,4 @@
-"""Plugs that are pulled: what ha_without said of each part and machine, held against what then happened."""
+"""Causes each failure scenario of a part, machine or site, and compares the outcome with the forecast in ha_without."""
 import collections
 import subprocess
 import time
@@ -10,25 +10,25 @@ import redis_faults
 import redis_truth
 import route_writer
 
-REPLICA = "(replica)"  # whoever is it then
-GAP_S = 1  # what clients may notice of a new connection
+REPLICA = "(replica)"  # A placeholder for the member that is the replica at that time.
+GAP_S = 1  # A shorter pause in writes counts as a reconnection, not as an outage.
 
 
 class Weakness(NamedTuple):
-    """How a service is weakened, how the exporter shows that it has seen it, and how it is made well again."""
+    """A degraded state of a service: the commands that cause it, the series that shows it, and the commands that end it."""
     name: str
     begin: tuple = ()
-    seen: tuple = ()  # a series, its value, and perhaps its labels
+    seen: tuple = ()  # A series, its value, and optionally its labels.
     end: tuple = ()
 
 
 class Kind(NamedTuple):
-    labels: dict     # of the service
+    labels: dict     # The labels of the service.
     weaknesses: tuple
-    settled_s: int   # by then a failover is over, or none comes
-    ready: object    # waits until all is well, and the exporter knows
-    plugs: object    # their names in ha_without, and the servers that go with them, as words of a lab's script
-    client: object   # who writes all the time
+    settled_s: int   # After this time a failover has either finished or will not happen.
+    ready: object    # Waits until the service is healthy and the exporter reports that.
+    plugs: object    # Maps each scenario's name in ha_without to the servers that fail, as arguments of a lab script.
+    client: object   # A client that writes continuously.
 
 
 def redis_plugs(lab):
@@ -38,7 +38,7 @@ def redis_plugs(lab):
 
 
 def postgres_plugs(lab):
-    """The cloud's Patroni has the same etcd in the lab, so that a lost site keeps it."""
+    """Returns the scenarios. In the lab both sites share one etcd cluster, so the loss of a site leaves etcd running."""
     names = {("part", member): (("patroni", member),) for member in lab.members}
     names |= {("part", "etcd " + lab[f"ETCD{n}_URL"].removeprefix("http://")): (("etcd", n),) for n in "123"}
     names |= {("machine", "127.0.0.1" + n): (("etcd", n), ("patroni", member)) for n, member in zip("123", lab.members)}
@@ -72,7 +72,7 @@ KINDS = {
 
 
 def said(kind, page, by, gone):
-    """What follows, and after how many seconds."""
+    """Returns the forecast outcome and its duration in seconds."""
     service = {**kind.labels, "by": by, "gone": gone}
     after = [labels["after"] for labels, _ in page.all("ha_without", **service)]
     return (after or ["nothing"])[0], page.get("ha_without_seconds", **service)
@@ -88,12 +88,12 @@ def gaps(client, since):
 
 
 def is_over(client, since):
-    """Whether clients noticed something, and write again since a while."""
+    """Returns whether the client saw a pause in writes that ended more than 5 s ago."""
     return any(gap >= GAP_S and time.monotonic() - end > 5 for gap, end in gaps(client, since))
 
 
 def pull(lab, kind, servers):
-    """What happened, and for how long nobody could write."""
+    """Kills the servers. Returns the outcome, and for how long writes failed."""
     client = kind.client(lab)
     try:
         labs.wait(20, "writes are taken", lambda: taken_after(client, 0))
@@ -103,7 +103,7 @@ def pull(lab, kind, servers):
         while time.monotonic() < since + kind.settled_s and not is_over(client, since):
             time.sleep(1)
     finally:
-        end = time.monotonic()  # the client may need a while to stop
+        end = time.monotonic()  # The client may take a while to stop.
         client.stop()
     taken = gaps(client, since)
     if not taken or end - taken[-1][1] > 5:
@@ -121,7 +121,7 @@ def judge(expected, seconds, happened, took):
 
 
 def with_replica(lab, weakness):
-    """Of a weakness of the replica: who that is now."""
+    """Replaces the placeholder REPLICA in the commands with the current replica."""
     if not any(REPLICA in words for words in weakness.begin):
         return weakness
     replica = lab.replica()
@@ -131,7 +131,7 @@ def with_replica(lab, weakness):
 
 
 def insist(lab, script, *words):
-    """Servers that have just been started may not take it yet."""
+    """Repeats a lab command until it succeeds, because servers that have just started may reject it."""
     def taken():
         try:
             lab.do(script, *words)
