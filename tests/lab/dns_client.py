@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Asks a DNS server for the first address of a name.
+"""Queries a DNS server for the first address of a name.
 
 usage: dns_client.py HOST PORT NAME     prints "ADDRESS TTL"; exit status 1 if there is none
 """
@@ -23,7 +23,7 @@ def after_name(data, at):
 
 
 def first_address(data):
-    """(address, TTL) of an answer, or None."""
+    """Returns (address, TTL) from a response, or None."""
     _, _, questions, answers, _, _ = struct.unpack_from("!6H", data)
     at = 12
     for _ in range(questions):
@@ -38,7 +38,8 @@ def first_address(data):
 
 
 def ask(server, name, timeout_s=1.0):
-    """(address, TTL), or None; OSError if the server says nothing. `server`: (host, port)."""
+    """Returns (address, TTL) or None. `server` is (host, port). Raises OSError if it does not
+    respond."""
     number = int.from_bytes(os.urandom(2), "big")
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
         client.settimeout(timeout_s)

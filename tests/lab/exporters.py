@@ -1,4 +1,4 @@
-"""The exporters under test, and their pages, for drills and benches."""
+"""Starts the exporters under test and parses their metrics pages, for drills and benchmarks."""
 import os
 import re
 import subprocess
@@ -8,7 +8,8 @@ from labs import ROOT, wait
 
 
 class Page:
-    """A page of metrics: get(name, label=value...) is the value of the one such sample, or None."""
+    """A metrics page. get(name, label=value...) returns the value of the only matching sample, or
+    None."""
 
     sample = re.compile(r'(\w+)(?:\{(.*)\})? (\S+)$')
     label = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
@@ -32,7 +33,7 @@ class Page:
 
 
 class Program:
-    """An exporter with that configuration. `within`: words of a command that runs it."""
+    """An exporter with the given configuration. `within` is a command prefix that runs it."""
 
     def __init__(self, lab, program, config, name="exporter", within=(), flags=()):
         file_name = f"{lab.files}/{name}.yml"
@@ -64,7 +65,7 @@ class Program:
 
 
 def sites(lab):
-    """`clusters` of the configuration: everything that can be watched in the lab."""
+    """Returns the configuration's `clusters`, with everything in the lab that can be monitored."""
     etcd = "', '".join(lab["ETCD_URLS"].split(","))
     return [
         f"{{name: sentinel, site: on-premise, patroni: ['{lab['PG1_PATRONI_URL']}'],"
@@ -76,7 +77,7 @@ def sites(lab):
 
 
 class PostgresExporter(Program):
-    """The program under test, watching both sites of the lab (or what `clusters` says)."""
+    """postgres-ha-exporter, which monitors `clusters`, or by default both sites of the lab."""
 
     def __init__(self, lab, program, clusters=None, name="exporter", more=""):
         clusters = clusters or [
@@ -89,7 +90,7 @@ class PostgresExporter(Program):
 
 
 class OnMachine0(Program):
-    """Where the lab has machines it stands on the one that looks at the others."""
+    """An exporter that runs on machine 0, the observer, if the lab has separate machines."""
 
     def __init__(self, lab, program, config, flags=()):
         self.lab = lab
@@ -102,7 +103,7 @@ class OnMachine0(Program):
 
 
 class RedisExporter(OnMachine0):
-    """It is told of one Sentinel."""
+    """redis-sentinel-exporter, configured with the address of only one Sentinel."""
 
     def __init__(self, lab, program):
         user = f"{{user: {lab['EXPORTER_USER']}, password_file: "
@@ -113,7 +114,7 @@ class RedisExporter(OnMachine0):
 
 
 def exporter_program(argument, name="postgres-ha-exporter"):
-    """The program to test: as given, or of the usual build directory."""
+    """Returns the program to test: the given one, or the one in the default build directory."""
     program = argument or os.path.join(ROOT, "build", name)
     if not os.access(program, os.X_OK):
         raise SystemExit(f"{program}: no such program; build it, or say --exporter FILE")

@@ -1,13 +1,14 @@
-"""A client of Redis and Sentinel that shares no code with what is tested."""
+"""A client for Redis and Sentinel that shares no code with the exporter under test."""
 import socket
 
 
 class Refused(OSError):
-    """The server answered with an error."""
+    """The server responded with an error."""
 
 
 class Connection:
-    """RESP over a socket, one command at a time. Every way to fail is an OSError."""
+    """Sends one RESP command at a time over a socket. Every failure raises an
+    OSError."""
 
     def __init__(self, address, user, password, timeout_s, tls=None):
         self.socket = socket.create_connection(address, timeout_s)

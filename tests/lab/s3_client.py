@@ -1,4 +1,4 @@
-"""S3 requests in little: signed by Signature Version 4, over one kept connection."""
+"""A minimal S3 client. It signs requests with Signature Version 4, and sends them over one persistent connection."""
 import hashlib
 import hmac
 import http.client
@@ -16,7 +16,7 @@ class S3:
         self.connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
 
     def ask(self, method: str, path: str, query: dict[str, str] | None = None, body: bytes = b"") -> tuple[int, bytes]:
-        """The status and the body of the answer."""
+        """Returns the status and the body of the response."""
         now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
         hashed = hashlib.sha256(body).hexdigest()
         headers = {"host": self.host, "x-amz-content-sha256": hashed, "x-amz-date": now}

@@ -1,6 +1,6 @@
 """The lists of the fake Pi-hole: names, and "||NAME^" for a name and everything below it."""
 
-# As many as a list of hosts has of the best known; and none for any name below one.
+# These are as many of the best-known names as a hosts list has. Their subdomains are not blocked.
 HOSTS = """
 ads.google.com ads.example tracker.example googleads.g.doubleclick.net pagead2.googlesyndication.com
 ib.adnxs.com static.criteo.net ads.pubmatic.com pixel.quantserve.com sb.scorecardresearch.com
@@ -12,15 +12,15 @@ widgets.outbrain.com dpm.demdex.net tags.bluekai.com x.bidswitch.net track.adfor
 
 
 def entries(listed, name):
-    """What blocks the name."""
+    """Returns the list entries that block the name."""
     labels = name.split(".")
     patterns = ["||" + ".".join(labels[i:]) + "^" for i in range(len(labels))]
     return [entry for entry in (name, *patterns) if entry in listed]
 
 
 def search(switches, name):
-    """What /api/search/NAME answers, for an exact search: FTL asks the same database as for DNS, and one
-    that it cannot read is an empty one."""
+    """Returns the response of /api/search/NAME to an exact search. FTL queries the same database as for
+    DNS, and treats an unreadable database as empty."""
     found = entries(switches.ads, name) if switches.blocks else []
     gravity = [{"domain": entry, "address": "https://lists.example/ads.txt", "comment": None,
                 "enabled": True, "id": 1, "type": "block", "groups": [0], "status": 1}
