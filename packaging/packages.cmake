@@ -1,11 +1,11 @@
-# What `cmake --install` and the Debian packages hold. Each package has two components: what anyone may install,
-# and what belongs to a Debian system, which `cmake --install` leaves out.
+# Defines the contents of `cmake --install` and of the Debian packages. Each package has two components: the files for
+# any system, and the files for Debian only, which `cmake --install` leaves out.
 
 set(packages ${CMAKE_CURRENT_LIST_DIR})
 set(doc ${CMAKE_INSTALL_DATADIR}/doc)
 set(CPACK_PACKAGE_CONTACT "Sentinel exporters <sentinel-exporters@packages.invalid>")
 
-# Names the package, and adds what every package of Debian has.
+# Names the package, and adds the files that every Debian package must have.
 macro(debian_package component package depends description)
   string(TOUPPER ${component} group)
   set(CPACK_DEBIAN_${group}_PACKAGE_NAME ${package})
@@ -19,9 +19,9 @@ macro(debian_package component package depends description)
   set(CPACK_COMPONENT_${group}-DEBIAN_GROUP ${component})
 endmacro()
 
-# The package of the exporter `name`, which listens on `port`.
+# Defines the package of the exporter `name`, which listens on `port`.
 macro(exporter_package name port summary)
-  set(name ${name})  # variables, for configure_file
+  set(name ${name})  # configure_file reads only variables, not macro arguments.
   set(port ${port})
   set(program ${name}-exporter)
   string(REGEX REPLACE "\n.*" "" title "${summary}")
@@ -29,12 +29,12 @@ macro(exporter_package name port summary)
   set(protect_home yes)
   set(groups "")
   if("${name}" STREQUAL "site-probe")
-    set(private_users no)  # or the kernel allows no ICMP
+    set(private_users no)  # Otherwise the kernel allows no ICMP.
   elseif("${name}" STREQUAL "backup-status")
-    set(protect_home read-only)  # backups may lie there
-    set(groups "SupplementaryGroups=backup\n")  # which may read them
+    set(protect_home read-only)  # Backups may be in a home directory.
+    set(groups "SupplementaryGroups=backup\n")  # This group may read the backups.
   endif()
-  # Made by the program itself, so that it says what the program says.
+  # The manual page is generated from the program's own output, so the two always agree.
   add_custom_command(TARGET ${program} POST_BUILD
     COMMAND sh -c "\"$0\" \"$1\" $2 | gzip -9n >\"$1.1.gz\"" ${packages}/man $<TARGET_FILE:${program}>
       "${CMAKE_CROSSCOMPILING_EMULATOR}" VERBATIM)
@@ -55,7 +55,7 @@ macro(exporter_package name port summary)
     COMPONENT ${name}-debian EXCLUDE_FROM_ALL)
   install(FILES ${packages}/etc/${name}.yml DESTINATION /etc/sentinel PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ
     COMPONENT ${name}-debian EXCLUDE_FROM_ALL)
-  # The manual: of this exporter, and of what all have in common. The image does without.
+  # Install this exporter's manual and the pages common to all exporters. The image is built without them.
   if(EXISTS ${PROJECT_SOURCE_DIR}/exporters/README.md)
     set(manual exporters/${name}/README.md exporters/README.md packaging/README.md exporters/UPGRADE.md)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${manual})
@@ -107,7 +107,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/alerts ${PROJECT_SOURCE_DIR}/dashboards 
 file(RELATIVE_PATH generator /${CMAKE_INSTALL_BINDIR} /${shared}/alerts/src/sentinel-rules)
 file(CREATE_LINK ${generator} ${PROJECT_BINARY_DIR}/deb/sentinel-rules SYMBOLIC)
 install(FILES ${PROJECT_BINARY_DIR}/deb/sentinel-rules TYPE BIN COMPONENT rules)
-if(EXISTS ${PROJECT_SOURCE_DIR}/alerts/src)  # The image does without.
+if(EXISTS ${PROJECT_SOURCE_DIR}/alerts/src)  # The image is built without the rules.
   execute_process(COMMAND sh -c "\"$0/man\" \"$1/alerts/src/sentinel-rules\" | gzip -9n >sentinel-rules.1.gz" ${packages}
     ${PROJECT_SOURCE_DIR} WORKING_DIRECTORY ${PROJECT_BINARY_DIR})
   install(FILES ${PROJECT_BINARY_DIR}/sentinel-rules.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT rules)

@@ -27,8 +27,8 @@ foreach(name sentinelctl sentinel-drill)
   install(FILES ${packages}/completion DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
     COMPONENT backup-status RENAME ${name})
 endforeach()
-# sentinelctl asks all exporters, and comes with those tools. sentinel-drill and sentinel-restore-drill are names of it,
-# and start sentinel-backup-run from the same folder.
+# sentinelctl queries all exporters, and is installed with these tools. sentinel-drill and sentinel-restore-drill are
+# other names of it, and start sentinel-backup-run from the same folder.
 add_custom_command(TARGET sentinelctl-exporter POST_BUILD
   COMMAND ln -sf sentinelctl sentinel-drill
   COMMAND ln -sf sentinelctl sentinel-restore-drill
