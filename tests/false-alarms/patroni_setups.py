@@ -1,4 +1,4 @@
-"""One Patroni cluster on two sites, behind HAProxy, which many watch in odd ways at once."""
+"""Set-ups in which many differently configured exporters monitor one Patroni cluster on two sites behind HAProxy."""
 import json
 import re
 import urllib.request
@@ -20,7 +20,7 @@ ETCD = ", etcd: {endpoints: [ETCD_URLS], watch: true, scope: sentinel"
 
 
 def role(lab: Any, name: str, *settings: str) -> None:
-    """It may be there already."""
+    """Creates the role unless it exists, and applies the settings to it."""
     leader = lab.leader()
     if lab.ask(leader, f"SELECT count(*) FROM pg_roles WHERE rolname = '{name}'")[0] == 0:
         lab.ask(leader, f"CREATE ROLE {name} LOGIN INHERIT PASSWORD '{lab.secret('exporter')}'")
@@ -31,8 +31,8 @@ def role(lab: Any, name: str, *settings: str) -> None:
 
 def watched(clusters: str = TWO_SITES, here: str = ROUTES, more: str = "",
             refused_by: str = "") -> Callable[[Place, str], str]:
-    """With a role of its own, which the pg_hba.conf of `refused_by` does not let in. Capital letters are
-    keys of lab.env."""
+    """Returns a start function that gives the exporter a role of its own. The pg_hba.conf of the member `refused_by`
+    rejects that role. Words in capitals are keys of lab.env."""
     def start(place: Place, setup: str) -> str:
         lab, name = place.lab, setup.replace("-", "_")
         role(lab, name)
@@ -87,7 +87,7 @@ def switch_over(place: Place, _: str) -> None:
 
 
 def edit(member: str, pattern: str, line: str) -> Step:
-    """Its Patroni starts again with another line in its file; PostgreSQL goes on."""
+    """Returns a step that restarts the member's Patroni with one line of its file changed. PostgreSQL keeps running."""
     def step(place: Place, _: str) -> None:
         place.lab.do("patroni", "kill", member, "patroni")
         with open(f"{place.lab.directory}/{member}/patroni.yml", "r+", encoding="utf-8") as file:
@@ -101,7 +101,7 @@ def edit(member: str, pattern: str, line: str) -> Step:
 
 
 def rename_and_lead(place: Place, setup: str) -> None:
-    """The standby, at the address that it had."""
+    """Renames the standby, which keeps its address, and switches over to it."""
     edit("pg2", "^name: pg2$", "name: db2")(place, setup)
     order = json.dumps({"leader": "pg1", "candidate": "db2"}).encode()
 
@@ -124,7 +124,7 @@ def lose_synchronous_standby(place: Place, setup: str) -> None:
 
 
 def fill_etcd(place: Place, _: str) -> None:
-    """It says that its database is full, and takes no more writes."""
+    """Raises the NOSPACE alarm, so that etcd reports a full database and rejects writes."""
     def ask(what: str, question: dict[str, Any]) -> Any:
         url = f"{place.lab['ETCD1_URL']}/v3/maintenance/{what}"
         return json.load(urllib.request.urlopen(url, json.dumps(question).encode(), 10))
@@ -132,7 +132,7 @@ def fill_etcd(place: Place, _: str) -> None:
     ask("alarm", {"action": "ACTIVATE", "memberID": member, "alarm": "NOSPACE"})
 
 
-# Each has the servers for itself.
+# Each of these set-ups needs a lab of its own.
 ALONE = [
     Setup("patroni-switchover", "a planned switchover while nobody writes", watched(here=ROUTES + ETCD + "}"),
           switch_over),

@@ -1,4 +1,4 @@
-"""Pi-holes (fake ones, tests/lab/fake-pihole): odd ones that work, and those of which no name comes."""
+"""Set-ups of fake Pi-holes (tests/lab/fake-pihole): unusual ones that work, and ones that resolve no names."""
 import json
 from typing import Any, Callable
 
@@ -19,7 +19,8 @@ def answers(port: int) -> bool:
 
 
 def piholes(api: str = "", count: int = 2, probes: str = "", **switches: Any) -> Callable[[Place, str], str]:
-    """What starts some with these switches. `api`: more keys of it, or "no" for none."""
+    """Returns a function that starts Pi-holes with these switches. `api` has further keys for the exporter's `api`
+    section, or is "no" to leave that section out."""
     def start(place: Place, setup: str) -> str:
         lines = []
         for name in NAMES[:count]:
@@ -69,7 +70,7 @@ SETUPS = [
     Setup("dns-no-tcp", "DNS over UDP alone", piholes(dns_tcp="closed")),
     Setup("dns-blocking-off", "blocking is off for five minutes", piholes(), all_are("blocking-off-timer"), up=0),
     Setup("dns-one-stopped", "one of two is stopped", piholes(), send("TERM", NAMES[0])),
-    # Whoever cannot ask says that, and nothing else.
+    # An exporter that cannot poll must raise only the alert for that.
     Setup("dns-not-for-us", "it answers its own network alone", piholes(dns="silent"),
           up=None, alerts="PiholeNobodyLooking"),
     Setup("dns-limited", "it refuses whoever asks too often, and that is us", piholes(dns="limited"),

@@ -1,4 +1,4 @@
-"""PostgreSQL without Patroni: odd servers that work, and each way to take no writes."""
+"""Set-ups of PostgreSQL without Patroni: unusual servers that work, and each way in which writes can fail."""
 import contextlib
 import dataclasses
 import secrets
@@ -10,7 +10,8 @@ import psycopg2
 from setup import Place, Setup, Step
 
 PASSWORD = secrets.token_hex(16)
-# Every server is a copy of one that is never started. `eye` has what the manual asks for.
+# Every server is a copy of a template that is never started. The role `eye` has the rights that the manual
+# requires.
 ROLES = f"""
 ALTER ROLE postgres PASSWORD '{PASSWORD}';
 CREATE ROLE eye LOGIN INHERIT CONNECTION LIMIT 12 PASSWORD '{PASSWORD}';
@@ -51,7 +52,7 @@ wal_retrieve_retry_interval = 1s
 @dataclasses.dataclass(frozen=True)
 class Node:
     settings: str = ""
-    follows: str = ""                    # the letter of whom it gets its WAL from
+    follows: str = ""                    # The letter of the node from which it receives WAL.
     site: str = "here"
 
 
@@ -73,7 +74,7 @@ def answers(place: Place, server: str) -> bool:
 def make_template(place: Place, name: str = "template") -> None:
     program = place.lab.postgres_bin()
     place.run(name, "sh", "-ec", f"PATH=$PATH:{program}{TEMPLATE}", text=PASSWORD + "\n")
-    # A line is a statement there.
+    # In single-user mode, each line is one statement.
     place.run(name, program + "/postgres", "--single", "-D", "data", "-c", "fsync=off",
               "-c", "max_connections=40", "-c", "log_min_messages=fatal", "postgres", text=ROLES)
 
@@ -109,8 +110,9 @@ auth_file = users
 
 def servers(*nodes: Node, role: str = "eye", password: str = PASSWORD, host: str = "127.0.0.1",
             watched: str = "abc", pooler: str = "", site: str = "", more: str = "") -> Callable[[Place, str], str]:
-    """What starts them, and has the exporter watch those letters. `site` and `more` are more keys of each
-    site and of the whole file; there {pooler} is the port of a PgBouncer with these settings."""
+    """Returns a function that starts the nodes and configures the exporter for the letters in `watched`. `site`
+    has further keys for each site, and `more` for the whole file. If `pooler` is given, a PgBouncer starts with
+    these settings, and POOLER in `site` stands for its address."""
     def start(place: Place, setup: str) -> str:
         if not place.ports:
             place.port("template")
@@ -132,27 +134,27 @@ def servers(*nodes: Node, role: str = "eye", password: str = PASSWORD, host: str
 
 
 def behind_pooler(place: Place, setup: str) -> str:
-    """The member's own address is that of a PgBouncer which mixes sessions."""
+    """The member's configured address is that of a PgBouncer in transaction mode."""
     config = servers(Node())(place, setup)
     start_pooler(place, setup + "-pooler", place.port(setup + "-a"), "pool_mode = transaction")
     return config.replace(f"port: {place.port(setup + '-a')}", f"port: {place.port(setup + '-pooler')}")
 
 
 def pool_of_one(place: Place, setup: str) -> str:
-    """The session that we keep is all that PgBouncer gives our user."""
+    """PgBouncer allows the exporter's user only one session, which the exporter keeps open."""
     config = servers(Node())(place, setup)
     start_pooler(place, setup + "-pooler", place.port(setup + "-a"), "pool_mode = session\ndefault_pool_size = 1")
     return config.replace(f"port: {place.port(setup + '-a')}", f"port: {place.port(setup + '-pooler')}")
 
 
 def two_names(place: Place, setup: str) -> str:
-    """One server has a second name, as by a virtual address."""
+    """One server is listed under a second name, as with a virtual address."""
     config, port = servers(*PAIR)(place, setup), place.port(setup + "-a")
     return config.replace("members: [", f"members: [{{name: vip, host: localhost, port: {port}}}, ")
 
 
 def behind_proxies(place: Place, setup: str) -> str:
-    """We reach the members through a proxy each, clients reach them without."""
+    """The exporter reaches each member through a proxy, while clients connect directly."""
     config = servers(*PAIR, site=", routes: {rw: '127.0.0.1:PORT'}")(place, setup)
     for letter in "ab":
         port, own = place.port(f"{setup}-{letter}"), place.port(f"{setup}-way-{letter}")
@@ -181,7 +183,7 @@ def send(signal: str, to: str = "a") -> Step:
     return lambda place, setup: place.signal(f"{setup}-{to}", signal)
 
 
-# It stands still there by the rule of GetNewTransactionId; 256 kB of commit log are 2^20 transactions.
+# GetNewTransactionId stops assigning IDs at this value. 256 kB of commit log hold 2^20 transactions.
 USE_UP = """
 rm -f data/postmaster.pid
 oldest=$(LC_ALL=C pg_controldata data | sed -n "s/.*oldestXID: *//p")
@@ -204,7 +206,8 @@ def hang(place: Place, setup: str) -> None:
 
 
 def upgrade(place: Place, setup: str) -> None:
-    """To a new major version: the standby leads, as another data set, and the old primary is not back yet."""
+    """Imitates a major upgrade: the standby becomes the primary of a new data set, and the old primary is still
+    down."""
     for letter in "ab":
         place.signal(f"{setup}-{letter}", "KILL")
     make_template(place, setup)
@@ -215,7 +218,7 @@ CLIENTS = []
 
 
 def hang_commits(place: Place, setup: str) -> None:
-    """They wait for a standby that streams, and no longer replays."""
+    """Makes commits wait for a standby that streams but no longer replays."""
     setting("synchronous_commit = remote_apply")(place, setup)
     setting("synchronous_standby_names = b")(place, setup)
     connect(place, setup + "-b").cursor().execute("SELECT pg_wal_replay_pause()")
@@ -223,28 +226,28 @@ def hang_commits(place: Place, setup: str) -> None:
     CLIENTS.append(client)
 
     def commit() -> None:
-        with contextlib.suppress(psycopg2.Error):  # the server goes first
+        with contextlib.suppress(psycopg2.Error):  # The server stops before the commit ends.
             client.cursor().execute("CREATE TABLE waits ()")
 
     threading.Thread(target=commit, daemon=True).start()
 
 
 def lock_logins(place: Place, setup: str) -> None:
-    """A lock that every login waits for, and no open session."""
+    """Takes a lock that blocks every login, but no session that is already open."""
     client = connect(place, setup + "-a")
     CLIENTS.append(client)
     client.cursor().execute("BEGIN; LOCK TABLE pg_database IN ACCESS EXCLUSIVE MODE")
 
 
 def expire(place: Place, setup: str) -> None:
-    """Our role, from now on; the session that it has goes on."""
+    """Lets the password of the exporter's role expire. Its open session continues."""
     connection = connect(place, setup + "-a")
     connection.cursor().execute("ALTER ROLE eye VALID UNTIL 'yesterday'")
     connection.close()
 
 
 def fill(place: Place, setup: str) -> None:
-    """Clients take every session that there is."""
+    """Opens client sessions until the server accepts no more."""
     while True:
         try:
             CLIENTS.append(connect(place, setup + "-a"))
@@ -296,7 +299,7 @@ SETUPS = [
     Setup("pg-way-refused", "the members' ports are closed for us alone", behind_proxies, close_ways("refuse")),
     Setup("pg-upgraded", "the standby leads after pg_upgrade, the old primary is not back",
           servers(*PAIR), upgrade),
-    # Whoever cannot ask says that, and nothing else.
+    # An exporter that cannot poll must raise only the alert for that.
     Setup("pg-expired", "our password expires while our session is open", servers(*PAIR), expire),
     Setup("pg-wrong-password", "our password is wrong", servers(*PAIR, password="wrong"),
           up=None, alerts="PostgresNobodyLooking"),

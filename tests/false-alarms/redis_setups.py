@@ -1,4 +1,4 @@
-"""Redis with Sentinel: odd deployments that work, and each way to take no writes."""
+"""Set-ups of Redis with Sentinel: unusual deployments that work, and each way in which writes can fail."""
 import contextlib
 import functools
 import threading
@@ -9,7 +9,7 @@ import labs
 import redis_client
 from setup import Place, Setup, Step
 
-# No title of its own: it would overwrite the environment, by which the lab finds its processes.
+# A process title would overwrite the environment, by which the lab finds its processes.
 COMMON = "bind 127.0.0.1 127.0.0.2\ndir .\nset-proc-title no\nprotected-mode no\n"
 NAMES = "sentinel resolve-hostnames yes\nsentinel announce-hostnames yes\n"
 TIMES = """sentinel down-after-milliseconds mymaster 1500
@@ -26,7 +26,7 @@ def ask(port: int, *words: str) -> object:
 
 
 def replicas_of(port: int) -> int:
-    """Not by INFO, which may have another name."""
+    """Counts the replicas with ROLE, because INFO may have been renamed."""
     try:
         role = ask(port, "ROLE")
         return len(role[2]) if isinstance(role, list) and role[0] == "master" else 0
@@ -47,8 +47,9 @@ def run(place: Place, server: str, settings: str, *options: str) -> None:
 
 def deployment(master: str = "", replicas: tuple[str, ...] = ("", ""), sentinels: tuple[str, ...] = ("", "", ""),
                all_nodes: str = "", more: str = "") -> Callable[[Place, str], str]:
-    """What starts them with these settings. A Sentinel's first line may be where it finds the master, if
-    not at 127.0.0.1. `more`: more keys of the exporter's configuration, where R1 to R3 are the nodes."""
+    """Returns a function that starts the servers with these settings. The first line of a Sentinel's settings may
+    name the master's host, if that is not 127.0.0.1. `more` has further keys for the exporter's configuration, in
+    which R1 to R3 stand for the nodes."""
     def start(place: Place, setup: str) -> str:
         first = place.port(setup + "-r1")
         run(place, setup + "-r1", f"{all_nodes}\n{master}")
@@ -70,7 +71,7 @@ def deployment(master: str = "", replicas: tuple[str, ...] = ("", ""), sentinels
 
 
 def tell(*commands: str) -> Step:
-    """The master."""
+    """Returns a step that sends the commands to the master."""
     def step(place: Place, setup: str) -> None:
         for command in commands:
             ask(place.port(setup + "-r1"), *command.split("|"))
@@ -100,7 +101,7 @@ def send(signal: str, to: str = "r1") -> Step:
 
 
 def switch_over(place: Place, setup: str) -> None:
-    """Once the Sentinel knows the replicas."""
+    """Starts a switchover as soon as the Sentinel has discovered the replicas."""
     def accepted() -> bool:
         try:
             return ask(place.port(setup + "-s1"), "SENTINEL", "FAILOVER", "mymaster") == "OK"
@@ -110,7 +111,7 @@ def switch_over(place: Place, setup: str) -> None:
 
 
 def repeat(client: Callable[[], object]) -> None:
-    """In the background, until the server ends."""
+    """Calls `client` repeatedly in the background, until the server stops."""
     def go_on() -> None:
         with contextlib.suppress(OSError):
             while True:
@@ -119,13 +120,13 @@ def repeat(client: Callable[[], object]) -> None:
 
 
 def slow_down(place: Place, setup: str) -> None:
-    """Each command waits for about as long as the exporter does."""
+    """Delays each command by about the exporter's timeout."""
     port = place.port(setup + "-r1")
     repeat(lambda: ask(port, "DEBUG", "SLEEP", "0.7"))
 
 
 def retire(place: Place, setup: str) -> None:
-    """In order: first the Sentinels forget it, then its servers end."""
+    """Retires the deployment in order: first the Sentinels stop monitoring it, then its nodes stop."""
     for number in (1, 2, 3):
         ask(place.port(f"{setup}-s{number}"), "SENTINEL", "REMOVE", "mymaster")
     time.sleep(6)
@@ -134,7 +135,7 @@ def retire(place: Place, setup: str) -> None:
 
 
 def give_address_away(of: str) -> Step:
-    """That of a dead node belongs to somebody else's Redis, once another one leads."""
+    """Returns a step that kills a node and, once there is a master, starts an unrelated Redis at its address."""
     def step(place: Place, setup: str) -> None:
         place.signal(f"{setup}-{of}", "KILL")
         labs.wait(60, "a master", lambda: any(replicas_of(place.port(f"{setup}-r{n}")) for n in (1, 2, 3)))
@@ -151,7 +152,7 @@ def give_address_away(of: str) -> Step:
 
 
 def steal_replica(place: Place, setup: str) -> None:
-    """One dies, and the other one comes back with another master, as when two deployments list one address."""
+    """Kills one replica and restarts the other under a foreign master, as when two deployments list one address."""
     other, replica = setup + "-other", setup + "-r2"
     run(place, other, "")
     labs.wait(10, "the other Redis", lambda: works(place.port(other)))
@@ -162,14 +163,14 @@ def steal_replica(place: Place, setup: str) -> None:
 
 
 def restart(place: Place, setup: str) -> None:
-    """With what its files have."""
+    """Kills the master and restarts it with the data in its files."""
     ask(place.port(setup + "-r1"), "SET", "something", "to lose")
     place.signal(setup + "-r1", "KILL")
     place.start(setup + "-r1", "redis-server", "redis.conf")
 
 
 def restart_older(place: Place, setup: str) -> None:
-    """With a snapshot of a moment ago, before anybody takes over."""
+    """Restarts the master from a snapshot that is a few seconds old, before a failover can begin."""
     port = place.port(setup + "-r1")
     ask(port, "SAVE")
     for number in range(50):
@@ -180,7 +181,7 @@ def restart_older(place: Place, setup: str) -> None:
 
 
 def promote_two(place: Place, setup: str) -> None:
-    """By hand, as most Sentinels are gone with the master."""
+    """Promotes both replicas manually, after the master and most Sentinels have failed."""
     for server in ("r1", "s1", "s2"):
         place.signal(f"{setup}-{server}", "KILL")
     for number in (2, 3):
@@ -188,7 +189,7 @@ def promote_two(place: Place, setup: str) -> None:
 
 
 def lose_user(place: Place, setup: str) -> None:
-    """The application's user exists on the old master alone."""
+    """Causes a failover after which logins fail, because the application's user exists only on the old master."""
     place.signal(setup + "-r1", "KILL")
     time.sleep(10)
 
@@ -208,13 +209,13 @@ def fail_scripts(place: Place, setup: str) -> None:
 
 
 def loop(place: Place, setup: str) -> None:
-    """A script that never ends; its client does not wait for it."""
+    """Starts a script that never ends. Its client does not wait for the result."""
     with contextlib.suppress(OSError):
         ask(place.port(setup + "-r1"), "EVAL", "redis.call('SET', 'a', 1) while true do end", "0")
 
 
 def beside_another(place: Place, setup: str) -> str:
-    """Two deployments, whose Sentinels stand in one list; both call their master the same."""
+    """Starts two deployments with the same master name, and gives the exporter their Sentinels in one list."""
     start = deployment()
     seeds = [start(place, name).split("sentinels: [")[1].split("]")[0] for name in (setup, setup + "-other")]
     return f"deployments:\n  - {{name: shop, sentinels: [{', '.join(seeds)}]}}\n"
@@ -226,7 +227,7 @@ def killed_before(place: Place, setup: str) -> str:
     return config
 
 
-NOBODY = ("replica-priority 0", "replica-priority 0")  # takes over
+NOBODY = ("replica-priority 0", "replica-priority 0")  # Neither replica can be promoted.
 SETUPS = [
     Setup("redis-plain", "no passwords, and settings as they are by default", deployment()),
     Setup("redis-slow-scrapes", "scraped once a minute", deployment(), scrape_s=60),
@@ -269,7 +270,7 @@ SETUPS = [
           deployment(more=", persistence: none, canary: {enabled: true}"), tell("FLUSHALL")),
     Setup("redis-cache-restarted", "a cache that keeps nothing restarts",
           deployment('save ""', more=", persistence: none"), restart),
-    # Whoever cannot ask says that, and nothing else.
+    # An exporter that cannot poll must raise only the alert for that.
     Setup("redis-renamed-info", "INFO has another name",
           deployment(all_nodes="rename-command INFO HIDDEN",
                      sentinels=("\nsentinel rename-command mymaster INFO HIDDEN",) * 3),
@@ -310,7 +311,7 @@ SETUPS = [
 
 
 def demo(more: str = "", password: str = "REDIS") -> Callable[[Place, str], str]:
-    """The demo's servers, with an application that writes and the rights of the manual."""
+    """Uses the demo's servers, with an application that writes and with the rights that the manual lists."""
     def start(place: Place, setup: str) -> str:
         lab = place.lab
         if "writer" not in place.ports:

@@ -1,4 +1,4 @@
-"""What a set-up is, and the lab in which its servers run."""
+"""Defines a set-up, and the lab in which its servers run."""
 import dataclasses
 import os
 import subprocess
@@ -11,13 +11,13 @@ import labs  # noqa: E402
 
 
 class OwnLab(labs.Lab):
-    """With no servers but those that set-ups add."""
+    """A lab that has only the servers that set-ups add."""
 
     script = "servers"
 
 
 class Place:
-    """A lab, and what set-ups add to it: servers with a name, a directory and ports of their own."""
+    """A lab and the servers that set-ups add to it. Each server has a name, a directory and its own ports."""
 
     def __init__(self, lab: Any) -> None:
         self.lab = lab
@@ -29,14 +29,15 @@ class Place:
         self.ports: dict[str, int] = {}
 
     def port(self, of: str) -> int:
-        """The same for the same name."""
+        """Returns a reserved port, which is always the same for the same name."""
         return self.ports.setdefault(of, self.free[len(self.ports)])
 
     def file(self, server: str, name: str) -> str:
         return f"{self.lab.directory}/{server}/{name}"
 
     def run(self, server: str, *command: str, text: str = "", quiet: bool = False) -> str:
-        """In its directory, as the servers' user, with that text to read; returns what it prints."""
+        """Runs a command in the server's directory, as the servers' user, with `text` as input. Returns its
+        output."""
         return subprocess.run([labs.LAB + "/servers", "run", self.lab.directory, server, *command],
                               input=text, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL if quiet else None,
                               text=True, check=True).stdout
@@ -58,9 +59,10 @@ Step = Callable[[Place, str], None]
 @dataclasses.dataclass(frozen=True)
 class Setup:
     name: str
-    what: str                            # what is odd, or sick
-    start: Callable[[Place, str], str]   # its servers, named after it; returns the exporter's configuration
-    event: Optional[Step] = None         # happens once the service was seen at work
-    up: Optional[int] = 1                # ha_service_up at the end; None: absent, because nobody can tell
-    alerts: str = ""                     # of priority P0 and P1 that have to be there at the end
+    what: str                            # Describes what is unusual or broken.
+    # Starts servers named after the set-up. Returns the exporter's configuration.
+    start: Callable[[Place, str], str]
+    event: Optional[Step] = None         # Runs once the exporter has reported the service as up.
+    up: Optional[int] = 1                # ha_service_up at the end, or None if the state is unknown.
+    alerts: str = ""                     # The P0 and P1 alerts that must be active at the end.
     scrape_s: int = 15
