@@ -1,4 +1,4 @@
-"""An ordinary client that knows nothing of the exporters. Its record is the truth that a forecast is compared with."""
+"""An ordinary client that is independent of the exporters. A forecast is compared with what this client records."""
 import itertools
 import threading
 import time

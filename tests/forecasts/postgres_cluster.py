@@ -64,7 +64,7 @@ def start_etcd(machines: Sequence[Machine], election_timeout_seconds: float = 1)
 
 
 def start_consul(servers: Sequence[Machine], members: Sequence[Machine], election_timeout_seconds: float) -> None:
-    """Patroni talks to an agent on its own machine, so members that are no servers get a client agent."""
+    """Patroni connects to an agent on its own machine, so members that are not Consul servers get a client agent."""
     for machine in dict.fromkeys([*servers, *members]):
         config = {"data_dir": "consul", "bind_addr": machine.address, "client_addr": "0.0.0.0", "log_level": "warn",
                   "retry_join": [server.address for server in servers], "retry_interval": "1s",
@@ -86,7 +86,7 @@ class Cluster:
     uses_host_names: bool = False
     settings: Settings = field(default_factory=lambda: dict(SHORT_TIMEOUTS))  # Patroni's dynamic configuration.
     local_settings: dict[str, Settings] = field(default_factory=dict)  # Additions to patroni.yml, by member.
-    election_timeout_seconds: float = 1  # Of the store. This is etcd's default, and what Consul recommends.
+    election_timeout_seconds: float = 1  # The store's timeout. This is etcd's default, and what Consul recommends.
     proxies: Sequence[Machine] = ()  # These run HAProxy. If there are several, they share VIRTUAL_ADDRESS.
     check_interval_seconds: int = 3  # As in Patroni's example for HAProxy.
 

@@ -1,4 +1,4 @@
-"""One trial: ask `whatif`, cause the failure, and record what the client experiences."""
+"""Runs one trial: it queries `whatif`, causes the failure, and records what the client experiences."""
 import random
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +10,7 @@ from client import INTERVAL_SECONDS, Client
 from machines import Machine, Network, until
 
 FAILURES = ("power-loss", "clean-shutdown", "quick-reboot")
-# A shorter pause cannot be told from a slow request on a busy machine, so it does not count as downtime.
+# A shorter pause looks the same as a slow request on a busy machine, so it does not count as downtime.
 RESOLUTION_SECONDS = 2.0
 
 
