@@ -8,7 +8,7 @@ from service import DETECTION_S
 
 @dataclasses.dataclass(frozen=True)
 class Observation:
-    gap: Gap  # The client's longest.
+    gap: Gap  # The client's longest gap.
     lost_writes: int
     fired: list[Alert]
     lasting: set[str]  # Alerts that did not end.

@@ -37,7 +37,7 @@ class Piholes(Service):
             for name in self.piholes]}
 
     def request(self, number: int) -> None:
-        """Asks each resolver in turn for a name that no cache has. "No such name" is a response."""
+        """Queries each resolver in turn for a name that no cache has. "No such name" counts as a response."""
         for name in self.piholes:
             with contextlib.suppress(OSError):
                 dns_client.ask(("127.0.0.1", self.place.port(name + "dns")), f"client-{number}.com")

@@ -94,7 +94,7 @@ class RedisWithSentinel(Service):
             return connection.ask(*words)
 
     def _master(self, timeout_s: float = 10) -> int:
-        """Asks the Sentinels in turn, as client libraries do."""
+        """Queries the Sentinels in turn, as client libraries do."""
         for machine in self.sentinels:
             with contextlib.suppress(OSError):
                 return int(self._ask("sentinel", machine, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop", timeout_s=timeout_s)[0][-1])
