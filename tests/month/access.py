@@ -12,12 +12,12 @@ import time
 from typing import Iterator
 
 LOGIN = "ann", "a:b#c"
-HASH = "$2b$04$abcdefghijklmnopqrstuuJcIxS.4XjnXDuETs0w7EOHVv91/gGfm"  # bcrypt, of that password
+HASH = "$2b$04$abcdefghijklmnopqrstuuJcIxS.4XjnXDuETs0w7EOHVv91/gGfm"  # The bcrypt hash of that password.
 EMPTY = "no data from any exporter"  # The message once access was granted.
 
 
 def certificate(folder: pathlib.Path, name: str) -> pathlib.Path:
-    """Signs itself, and is so its own CA."""
+    """Creates a self-signed certificate, which is also its own CA."""
     path = folder / f"{name}.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
                     "-subj", f"/CN={name}", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", folder / f"{name}.key", "-out", path],
@@ -27,7 +27,7 @@ def certificate(folder: pathlib.Path, name: str) -> pathlib.Path:
 
 @contextlib.contextmanager
 def guarded(folder: pathlib.Path) -> Iterator[int]:
-    """An empty Prometheus behind TLS and a password. Yields its port."""
+    """Starts an empty Prometheus that requires TLS and a password. Yields its port."""
     certificate(folder, "own")
     (folder / "web.yml").write_text(
         f"tls_server_config: {{cert_file: own.pem, key_file: own.key}}\nbasic_auth_users: {{{LOGIN[0]}: '{HASH}'}}\n", encoding="utf-8")
@@ -54,7 +54,7 @@ def guarded(folder: pathlib.Path) -> Iterator[int]:
 
 @contextlib.contextmanager
 def answering(code: int, body: str) -> Iterator[str]:
-    """A server with one answer to everything. Yields its address."""
+    """Starts a server that gives the same response to every request. Yields its URL."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             self.send_response(code)

@@ -1,5 +1,5 @@
-"""Mistakes that people make in the rules of alerts/month.yml: by record, what is wrong, and how it comes. The invented months have
-to notice each."""
+"""Plausible mistakes in the rules of alerts/month.yml. Each has the recorded series, a description, and the text
+replacement that causes it. The generated months must detect every one."""
 import dataclasses
 import re
 from typing import NamedTuple
@@ -54,7 +54,8 @@ MISTAKES = (
 
 
 def with_mistake(rules: list, mistake: Mistake) -> list:
-    """The rules of alerts/src/month.py with the mistake, however their lines are broken."""
+    """Returns the rules of alerts/src/month.py with the mistake applied. Line breaks in the rules do not affect the
+    match."""
     old = r"\s*".join(re.escape(word) for word in re.findall(r"\w+|[^\w\s]", mistake.old))
     changed = [dataclasses.replace(rule, expr=re.sub(old, lambda _: mistake.new, rule.expr))
                if rule.name == f"month:{mistake.record}" else rule for rule in rules]

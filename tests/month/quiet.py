@@ -1,5 +1,5 @@
-"""Incidents in which nobody saw an outage, told to a real Prometheus: sentinelctl has to find each, by its time and as the last
-one, and say what happened, for how long and what was lost."""
+"""Incidents without an observed outage, as samples for a real Prometheus. sentinelctl must find each one, by its time
+or as the last incident, and report what happened, how long it lasted and what was lost."""
 import pathlib
 import subprocess
 from typing import Iterator, NamedTuple
@@ -9,13 +9,13 @@ SERVICES = (("postgres", "orders"), ("redis", "main"), ("dns", "all"))
 
 
 class Quiet(NamedTuple):
-    """One of them: how many hours ago, its samples, and what a report of it says."""
+    """One incident: how many hours ago it began, the texts that its report must contain, and what its samples show."""
     hours_ago: int
     words: tuple[str, ...]
-    alert: str = ""  # labels
-    lasts: int = 5 * MINUTE  # the alert
-    change: str = ""  # labels of a change of the active server, with what it lost
-    outage: int = 0  # of DNS
+    alert: str = ""  # The labels of its alert.
+    lasts: int = 5 * MINUTE  # How long the alert fires.
+    change: str = ""  # The labels of a change of the active server that lost writes.
+    outage: int = 0  # The seconds of a DNS outage.
 
 
 CHANGED = "ha_last_failover"
@@ -42,7 +42,7 @@ def line(name: str, labels: str, value: float, at: float) -> str:
 
 
 def samples(now: int) -> Iterator[str]:
-    """One exporter, scraped once a minute."""
+    """Yields the samples of one exporter that is scraped once a minute."""
     begin = now - 72 * HOUR
     for service, scope in SERVICES:
         of = f'service="{service}",scope="{scope}"'
@@ -72,7 +72,7 @@ def samples(now: int) -> Iterator[str]:
 def faults(program: pathlib.Path, url: str, now: int, folder: pathlib.Path) -> Iterator[str]:
     for one in INCIDENTS:
         since = now - one.hours_ago * HOUR
-        # Somebody names the time at which he was called, or one shortly before it.
+        # An operator gives the time of the page, or a time shortly before it.
         questions = [["--at", str(since - 5 * MINUTE)], ["--at", str(since + 2 * MINUTE)]]
         if one == INCIDENTS[0]:
             questions[0] += ["--record", str(folder)]

@@ -1,4 +1,5 @@
-"""A month that is invented by a seed: what happened, and what two exporters tell of it. Times are seconds since its begin."""
+"""Generates a month from a seed: its outages, and what two exporters report about them. Times are seconds since the
+start of the month."""
 import random
 from typing import Iterator, NamedTuple, Optional
 
@@ -17,21 +18,22 @@ class Outage(NamedTuple):
 
 
 class Exporter(NamedTuple):
-    """What is wrong with it, as (begin, end): blind, so that it knows nothing; cut off, so that it sees outages that are
-    none; away, as in a restart. Its clock is ahead from a moment on. `late`: how long a scrape of it comes after the others.
-    `before`: what it had counted before anybody asked it."""
+    """An exporter and its faults, as (begin, end) periods. While `blind`, it does not know the state of the service.
+    While `cut_off`, it reports outages that are not real. While `away`, it is down, as in a restart. Its clock jumps
+    ahead at one moment. `late` is the offset of its scrapes from the others. `before` is the downtime that it had
+    counted before its first scrape."""
     instance: str
     late: float
     blind: tuple[tuple[float, float], ...] = ()
     cut_off: tuple[tuple[float, float], ...] = ()
     away: tuple[tuple[float, float], ...] = ()
-    clock_jumps: tuple[float, float] = (1e9, 0)  # when, and by how much
+    clock_jumps: tuple[float, float] = (1e9, 0)  # The time and the size of the jump.
     before: float = 0
 
 
 class World:
-    """`slow`: how much longer than usual all takes, but for the month itself. `alone`: there is one exporter, which is restarted
-    once, and later replaced by another."""
+    """A generated month. `slow` stretches all durations except the month itself. With `alone`, there is only one
+    exporter, which is restarted once and later replaced by another."""
 
     def __init__(self, seed: int, slow: float = 1, alone: bool = False) -> None:
         self.slow, self.random = slow, random.Random(seed)
@@ -42,7 +44,8 @@ class World:
                 Exporter("a:1", 3 * slow, away=((restart, restart + 90 * slow), (replaced, 1e9))),
                 Exporter("b:1", 3 * slow, away=((0, replaced),), before=3000 * slow))
             return
-        # In one longer outage the first exporter begins to see again, and in the next one the other is restarted.
+        # The first exporter's blind period ends during one long outage, and the other exporter restarts during the next
+        # one.
         longer = [one for one in self.outages[SERVICES[0]] if one.start > 9 * DAY and one.seconds > 50 * slow]
         sees, moment = longer[0].start + 30 * slow, longer[1].start + longer[1].seconds / 2
         self.exporters = (
@@ -51,20 +54,20 @@ class World:
                      away=((6.2 * DAY, 6.2 * DAY + 90 * slow), (moment, moment + 20 * slow))))
 
     def invented(self) -> Iterator[Outage]:
-        """None that is not settled when the sums are compared."""
+        """Yields random outages, except those that would not be settled yet when the sums are compared."""
         at = float(DAY)
         while at < 34 * DAY:
             planned = self.random.random() < 0.25
             seconds = self.random.uniform(1, 8) if planned else self.random.choice((4, 27, 80, 300)) * self.random.uniform(0.5, 2)
             one = Outage(at, seconds * self.slow, planned)
             if not any(one.start < end < one.end + 10 * MINUTE * self.slow for end in (31 * DAY, 34 * DAY)):
-                if not planned and 60 < seconds < 100:  # somebody had asked for another leader shortly before, which cost next to nothing
+                if not planned and 60 < seconds < 100:  # A switchover with almost no downtime precedes this outage.
                     yield Outage(at - 6 * MINUTE * self.slow, 0.004 * self.slow, True)
                 yield one
             at = one.end + self.random.uniform(max(0.2 * DAY, 20 * MINUTE * self.slow), 2.5 * DAY)
 
     def calmest(self, begin: float, end: float) -> float:
-        """The moment farthest from any outage."""
+        """Returns the moment that is farthest from any outage."""
         edges = [edge for outages in self.outages.values() for one in outages for edge in (one.start, one.end)]
         return max((begin + (end - begin) * part / 200 for part in range(200)), key=lambda t: min(abs(t - edge) for edge in edges))
 
@@ -78,7 +81,7 @@ def within(spans: tuple[tuple[float, float], ...], t: float) -> bool:
 
 
 def without(begin: float, end: float, spans: tuple[tuple[float, float], ...]) -> float:
-    """Seconds from begin to end that lie in none of the spans."""
+    """Returns the seconds from begin to end that lie in none of the spans."""
     return max(0, end - begin) - sum(max(0, min(end, b) - max(begin, a)) for a, b in spans)
 
 
@@ -87,7 +90,7 @@ def started(exporter: Exporter, t: float) -> float:
 
 
 def page(world: World, exporter: Exporter, service: tuple[str, str], t: float) -> Optional[dict[str, float]]:
-    """The series of one service as the exporter shows them; None while it is away."""
+    """Returns the series that the exporter serves for one service, or None while it is down."""
     t -= exporter.late
     if within(exporter.away, t):
         return None
@@ -107,12 +110,13 @@ def page(world: World, exporter: Exporter, service: tuple[str, str], t: float) -
 
 
 def ahead(exporter: Exporter, t: float) -> float:
-    """How far its clock is ahead."""
+    """Returns how far the exporter's clock is ahead."""
     return exporter.clock_jumps[1] if t >= exporter.clock_jumps[0] else 0
 
 
 def last_outage(world: World, exporter: Exporter, service: tuple[str, str], t: float, first: float) -> dict[str, float]:
-    """What it says of the last outage that it saw end. It keeps that over a restart, and takes times by its own clock."""
+    """Returns the series for the last outage whose end the exporter observed. The exporter keeps them across a restart,
+    and takes the times from its own clock."""
     t -= exporter.late
     if within(exporter.away, t):
         return {}
