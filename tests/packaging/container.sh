@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A clean Debian under a systemd of its own, for the tests of the packages. Source it in a mount namespace of your own.
+# Provides a clean Debian with its own systemd for the package tests. Source it in a private mount namespace.
 kept=$(readlink -m "${RELEASES_DIR:-build-releases}")
 work=$(mktemp -d)
 root=$work/root
