@@ -993,7 +993,7 @@
 - {rule: MonthBudgetBurning, name: as if each month had just begun, old: "/ 259200 * scalar(month:rest_seconds)",
    new: "/ 259200 * 2678400"}
 - {rule: MonthBudgetBurning, name: no patience for planned switchovers, old: "for: 15m", new: "for: 0s"}
-- {rule: "month:budget_seconds", alert: MonthBudgetBurning, name: the target of a year, old: "days_in_month()", new: "365"}
+- {rule: "month:budget_seconds", alert: MonthBudgetBurning, name: the target of a year, old: "days_in_month()", new: "vector(365)"}
 - {rule: "month:rest_seconds", alert: MonthBudgetBurning, name: the part that is over, old: "days_in_month() - day_of_month() + 1", new: "day_of_month()"}
 
 # ---- Episodes, and other installations
