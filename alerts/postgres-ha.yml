@@ -1248,13 +1248,11 @@ groups:
       - alert: ServiceNameConflict
         expr: >-
           count by (namespace, env, environment, team, pg_cluster) (
-            group by (namespace, env, environment, team, pg_cluster, job, instance) (postgres_ha_member_info)
+            group without (system_identifier, target_site, member, server_version, host, port) (postgres_ha_member_info)
           )
           > max by (namespace, env, environment, team, pg_cluster) (
             count by (namespace, env, environment, team, pg_cluster, system_identifier) (
-              group by (namespace, env, environment, team, pg_cluster, system_identifier, job, instance) (
-                postgres_ha_member_info
-              )
+              group without (target_site, member, server_version, host, port) (postgres_ha_member_info)
             )
           )
         for: 5m

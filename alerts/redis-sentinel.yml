@@ -967,15 +967,11 @@ groups:
             max by (namespace, env, environment, team, master_name) (
               label_replace(
                 count by (namespace, env, environment, team, scope) (
-                  group by (namespace, env, environment, team, scope, job, instance) (
-                    ha_active{service="redis",exported_service=""}
-                  )
+                  group without (holder) (ha_active{service="redis",exported_service=""})
                 )
                 > max by (namespace, env, environment, team, scope) (
                   count by (namespace, env, environment, team, scope, holder) (
-                    group by (namespace, env, environment, team, scope, holder, job, instance) (
-                      ha_active{service="redis",exported_service=""}
-                    )
+                    group without () (ha_active{service="redis",exported_service=""})
                   )
                 ),
                 "master_name", "$1", "scope", "(.+)"

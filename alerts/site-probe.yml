@@ -968,13 +968,9 @@ groups:
       # An environment has one public name. Exporters that query different names watch different services.
       - alert: ServiceNameConflict
         expr: >-
-          count by (namespace, env, environment, team) (
-            group by (namespace, env, environment, team, job, instance) (site_dns_active)
-          )
+          count by (namespace, env, environment, team) (group without (record, resolver, target_site) (site_dns_active))
           > max by (namespace, env, environment, team) (
-            count by (namespace, env, environment, team, record) (
-              group by (namespace, env, environment, team, record, job, instance) (site_dns_active)
-            )
+            count by (namespace, env, environment, team, record) (group without (resolver, target_site) (site_dns_active))
           )
         for: 5m
         keep_firing_for: 2m

@@ -1,4 +1,6 @@
 """Rules that several exporters have."""
+from collections.abc import Sequence
+
 from rule import FAILOVER, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
@@ -78,12 +80,15 @@ def labels_renamed(file: RuleFile, labels: dict[str, str]) -> Alert:
         dashboard=OVERVIEW)
 
 
-def nothing_shared(series: str, name: str, identity: str) -> str:
-    """The number of exporters that report `name`, if no value of the label `identity` is reported by all of them."""
+def nothing_shared(series: str, name: str, identity: str, others: Sequence[str] = ()) -> str:
+    """The number of exporters that report `name`, if no value of the label `identity` is reported by all of them.
+
+    others: the remaining labels of the series itself. Any target label distinguishes exporters, because in a central store
+    two of them may have the same job and instance."""
     by = f"{name}, " if name else ""
     return f"""(
-        count by ({name}) (group by ({by}job, instance) ({series}))
-        > max by ({name}) (count by ({by}{identity}) (group by ({by}{identity}, job, instance) ({series}))))"""
+        count by ({name}) (group without ({", ".join([identity, *others])}) ({series}))
+        > max by ({name}) (count by ({by}{identity}) (group without ({", ".join(others)}) ({series}))))"""
 
 
 def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:

@@ -754,7 +754,8 @@ RULES: list[Rule] = [
                           "application": "postgres_ha_application_connections"}),
 
     name_conflict(
-        nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier"), "{{ $labels.pg_cluster }}",
+        nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",
+                       ("target_site", "member", "server_version", "host", "port")), "{{ $labels.pg_cluster }}",
         why="The members of one cluster have the same system identifier.", of="pg_cluster"),
 
     alert(

@@ -508,7 +508,7 @@ RULES: list[Rule] = [
 
     labels_renamed(FILE, {"target_site": "site_info", "role": "site_info"}),
 
-    name_conflict(nothing_shared("site_dns_active", "", "record"), "public service",
+    name_conflict(nothing_shared("site_dns_active", "", "record", ("resolver", "target_site")), "public service",
                   why="An environment has one public name. Exporters that query different names watch different services."),
 
     # Events.

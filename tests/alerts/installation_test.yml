@@ -198,3 +198,22 @@ tests:
       - {series: 'redis_sentinel_node_up{job="r",instance="a",master_name="m",node="worker",exported_node="r2"}', values: 1x40}
     alert_rule_test:
       - {eval_time: 8m, alertname: ServiceNameConflict}
+
+  - name: "ServiceNameConflict: a has two clusters whose targets differ only in a label that is not kept; b has copies of one"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_member_info{pg_cluster="a",member="m",system_identifier="1",instance="x",cluster="eu"}', values: 1x40}
+      - {series: 'postgres_ha_member_info{pg_cluster="a",member="m",system_identifier="2",instance="x",cluster="us"}', values: 1x40}
+      - {series: 'postgres_ha_member_info{pg_cluster="b",member="m",system_identifier="1",instance="x",replica="0"}', values: 1x40}
+      - {series: 'postgres_ha_member_info{pg_cluster="b",member="m",system_identifier="1",instance="x",replica="1"}', values: 1x40}
+      - {series: 'ha_active{service="redis",scope="c",holder="c1",instance="x",cluster="eu"}', values: 1x40}
+      - {series: 'ha_active{service="redis",scope="c",holder="c2",instance="x",cluster="us"}', values: 1x40}
+      - {series: 'site_dns_active{record="shop.example",instance="x",cluster="eu"}', values: 1x40}
+      - {series: 'site_dns_active{record="blog.example",instance="x",cluster="us"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (component, pg_cluster) (ALERTS{alertname="ServiceNameConflict"})'
+        exp_samples:
+          - {labels: '{component="postgres",pg_cluster="a"}', value: 1}
+          - {labels: '{component="redis"}', value: 1}
+          - {labels: '{component="site"}', value: 1}
