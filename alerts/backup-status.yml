@@ -459,8 +459,8 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-component-health
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing, but one whose target is down is, even if another environment
-      # uses the same address. Another program's target in this job does not replace an exporter.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter.
       - alert: BackupNoExporter
         expr: >-
           (
@@ -470,12 +470,26 @@ groups:
                 or last_over_time(backup_drill_age_objective_seconds[1d])
               )
               unless on (job, instance) (
-                (backup_retention_objective_seconds or backup_drill_age_objective_seconds) unless on (job, instance) up == 0
+                (backup_retention_objective_seconds or backup_drill_age_objective_seconds)
+                unless on (job, instance) (
+                  up == 0
+                  or (
+                    count_over_time(
+                      (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (backup_retention_objective_seconds)) > 1)[1d:5m]
+                    ) > 3
+                  )
+                )
               )
             )
             unless on (namespace, env, environment, team) (
               backup_retention_objective_seconds or backup_drill_age_objective_seconds
-              or sentinel_exporter_build_info{job="backup-status"}
+              or (
+                sentinel_exporter_build_info{job="backup-status"}
+                and on (namespace, env, environment, team, job, instance) (
+                  last_over_time(backup_retention_objective_seconds[1d])
+                  or last_over_time(backup_drill_age_objective_seconds[1d])
+                )
+              )
             )
           )
           or (

@@ -279,17 +279,31 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing, but one whose target is down is, even if another environment
-      # uses the same address. Another program's target in this job does not replace an exporter.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter.
       - alert: PiholeNoExporter
         expr: >-
           (
             group by (namespace, env, environment, team) (
               last_over_time(pihole_drift_objective_seconds[1d])
-              unless on (job, instance) (pihole_drift_objective_seconds unless on (job, instance) up == 0)
+              unless on (job, instance) (
+                pihole_drift_objective_seconds
+                unless on (job, instance) (
+                  up == 0
+                  or (
+                    count_over_time(
+                      (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (pihole_drift_objective_seconds)) > 1)[1d:5m]
+                    ) > 3
+                  )
+                )
+              )
             )
             unless on (namespace, env, environment, team) (
-              pihole_drift_objective_seconds or sentinel_exporter_build_info{job="pihole"}
+              pihole_drift_objective_seconds
+              or (
+                sentinel_exporter_build_info{job="pihole"}
+                and on (namespace, env, environment, team, job, instance) last_over_time(pihole_drift_objective_seconds[1d])
+              )
             )
           )
           or (
@@ -767,11 +781,23 @@ groups:
           dashboard_url: >-
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-component-health
 
-      # One of several exporters is down. If all are, PiholeNoExporter fires instead.
+      # One of several exporters is down. If all are, PiholeNoExporter fires instead. In another job, an exporter is
+      # recognised by its series of the last day.
       - alert: PiholeExporterDown
         expr: >-
-          max by (namespace, env, environment, team, job, instance) (up{job="pihole"}) == 0
-          and on (namespace, env, environment, team, job) up{job="pihole"} == 1
+          (
+            max by (namespace, env, environment, team, job, instance) (up{job="pihole"}) == 0
+            and on (namespace, env, environment, team, job) up{job="pihole"} == 1
+          )
+          or (
+            (
+              max by (namespace, env, environment, team, job, instance) (
+                up
+                and on (namespace, env, environment, team, job, instance) last_over_time(pihole_drift_objective_seconds[1d])
+              ) == 0
+            )
+            and on (namespace, env, environment, team) pihole_drift_objective_seconds
+          )
         for: 5m
         keep_firing_for: 2m
         labels:

@@ -1156,17 +1156,32 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing, but one whose target is down is, even if another environment
-      # uses the same address. Another program's target in this job does not replace an exporter.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter.
       - alert: PostgresNoExporter
         expr: >-
           (
             group by (namespace, env, environment, team) (
               last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
-              unless on (job, instance) (postgres_ha_replication_lag_objective_seconds unless on (job, instance) up == 0)
+              unless on (job, instance) (
+                postgres_ha_replication_lag_objective_seconds
+                unless on (job, instance) (
+                  up == 0
+                  or (
+                    count_over_time(
+                      (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (postgres_ha_replication_lag_objective_seconds)) > 1)[1d:5m]
+                    ) > 3
+                  )
+                )
+              )
             )
             unless on (namespace, env, environment, team) (
-              postgres_ha_replication_lag_objective_seconds or sentinel_exporter_build_info{job="postgres-ha"}
+              postgres_ha_replication_lag_objective_seconds
+              or (
+                sentinel_exporter_build_info{job="postgres-ha"}
+                and on (namespace, env, environment, team, job, instance)
+                  last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
+              )
             )
           )
           or (
@@ -1952,11 +1967,24 @@ groups:
           dashboard_url: >-
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}
 
-      # One of several exporters is down. If all are, PostgresNoExporter fires instead.
+      # One of several exporters is down. If all are, PostgresNoExporter fires instead. In another job, an exporter is
+      # recognised by its series of the last day.
       - alert: PostgresExporterDown
         expr: >-
-          max by (namespace, env, environment, team, job, instance) (up{job="postgres-ha"}) == 0
-          and on (namespace, env, environment, team, job) up{job="postgres-ha"} == 1
+          (
+            max by (namespace, env, environment, team, job, instance) (up{job="postgres-ha"}) == 0
+            and on (namespace, env, environment, team, job) up{job="postgres-ha"} == 1
+          )
+          or (
+            (
+              max by (namespace, env, environment, team, job, instance) (
+                up
+                and on (namespace, env, environment, team, job, instance)
+                  last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
+              ) == 0
+            )
+            and on (namespace, env, environment, team) postgres_ha_replication_lag_objective_seconds
+          )
         for: 5m
         keep_firing_for: 2m
         labels:

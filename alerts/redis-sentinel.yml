@@ -847,8 +847,8 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing, but one whose target is down is, even if another environment
-      # uses the same address. Another program's target in this job does not replace an exporter.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter.
       - alert: RedisNoExporter
         expr: >-
           (
@@ -859,12 +859,25 @@ groups:
               )
               unless on (job, instance) (
                 (redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes)
-                unless on (job, instance) up == 0
+                unless on (job, instance) (
+                  up == 0
+                  or (
+                    count_over_time(
+                      (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (redis_sentinel_answering_sentinels)) > 1)[1d:5m]
+                    ) > 3
+                  )
+                )
               )
             )
             unless on (namespace, env, environment, team) (
               redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-              or sentinel_exporter_build_info{job="redis-sentinel"}
+              or (
+                sentinel_exporter_build_info{job="redis-sentinel"}
+                and on (namespace, env, environment, team, job, instance) (
+                  last_over_time(redis_sentinel_answering_sentinels[1d])
+                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                )
+              )
             )
           )
           or (
@@ -1626,11 +1639,28 @@ groups:
           dashboard_url: >-
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}
 
-      # One of several exporters is down. If all are, RedisNoExporter fires instead.
+      # One of several exporters is down. If all are, RedisNoExporter fires instead. In another job, an exporter is
+      # recognised by its series of the last day.
       - alert: RedisExporterDown
         expr: >-
-          max by (namespace, env, environment, team, job, instance) (up{job="redis-sentinel"}) == 0
-          and on (namespace, env, environment, team, job) up{job="redis-sentinel"} == 1
+          (
+            max by (namespace, env, environment, team, job, instance) (up{job="redis-sentinel"}) == 0
+            and on (namespace, env, environment, team, job) up{job="redis-sentinel"} == 1
+          )
+          or (
+            (
+              max by (namespace, env, environment, team, job, instance) (
+                up
+                and on (namespace, env, environment, team, job, instance) (
+                  last_over_time(redis_sentinel_answering_sentinels[1d])
+                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                )
+              ) == 0
+            )
+            and on (namespace, env, environment, team) (
+              redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+            )
+          )
         for: 5m
         keep_firing_for: 2m
         labels:

@@ -18,20 +18,27 @@ def event_window(prefix: str) -> Threshold:
     return threshold(f"{prefix}:event_window_seconds", 3600, "How long an event remains an alert, up to one hour.", most=3600)
 
 
+def _within_a_day(marker: str) -> str:
+    return " or ".join(f"last_over_time({series}[1d])" for series in marker.split(" or "))
+
+
 def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str = P1, for_: str = "90s") -> Alert:
     """begin: of the alert's name. marker: series that only this exporter has, joined by `or`. unwatched: what is not
     monitored then."""
-    lately = " or ".join(f"last_over_time({series}[1d])" for series in marker.split(" or "))
+    lately = _within_a_day(marker)
+    # After a change of labels, the old series stays visible beside the new one for up to five minutes.
+    shared_address = f"""count_over_time(
+        (count by (ANY_ENVIRONMENT, job, instance) (group by (job, instance) ({marker.partition(" or ")[0]})) > 1)[1d:5m]) > 3"""
     return alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         why="""
             Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
-            day. An exporter whose labels have changed is not missing, but one whose target is down is, even if another
-            environment uses the same address. Another program's target in this job does not replace an exporter.""",
+            day. An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address
+            was in several environments at once. Another program's target in this job does not replace an exporter.""",
         expr=f"""
             group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
-              ({marker}) unless on (ANY_ENVIRONMENT, job, instance) up == 0))
-            unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}})
+              ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or {shared_address})))
+            unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
             or (absent(up{{job="{job}"}}) unless on () ({lately}))""",
         summary=f"{job}: no exporter responds",
@@ -41,12 +48,16 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         dashboard=OVERVIEW)
 
 
-def exporter_down(begin: str, job: str, left: str) -> Alert:
+def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
     """left: what another exporter still sees."""
     return alert(
         f"{begin}ExporterDown", P2, for_="5m",
-        why=f"One of several exporters is down. If all are, {begin}NoExporter fires instead.",
-        expr=f'max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1',
+        why=f"""
+            One of several exporters is down. If all are, {begin}NoExporter fires instead. In another job, an exporter is
+            recognised by its series of the last day.""",
+        expr=f"""
+            max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
+            or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker})""",
         summary="{{ $labels.instance }}: the exporter does not respond",
         description=f"Another exporter still monitors the service, but only from {left}",
         dashboard=OVERVIEW)

@@ -249,7 +249,7 @@ RULES: list[Rule] = [
 
     no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 
-    exporter_down("Pihole", "pihole", "its own site."),
+    exporter_down("Pihole", "pihole", MARKER, "its own site."),
 
     reload_failed("Pihole", MARKER),
 

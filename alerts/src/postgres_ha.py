@@ -727,7 +727,7 @@ RULES: list[Rule] = [
 
     no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 
-    exporter_down("Postgres", "postgres-ha", """
+    exporter_down("Postgres", "postgres-ha", MARKER, """
         its own site. The view of clients on this exporter's site is missing, and so is the state of the
         link from there."""),
 

@@ -569,7 +569,7 @@ RULES: list[Rule] = [
 
     no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 
-    exporter_down("Redis", "redis-sentinel", """
+    exporter_down("Redis", "redis-sentinel", MARKER, """
         its own site. The view of clients on this exporter's site is missing, and so is the state of the
         link from there."""),
 

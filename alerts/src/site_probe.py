@@ -502,7 +502,7 @@ RULES: list[Rule] = [
 
     no_exporter("Site", "site-probe", MARKER, "The sites are"),
 
-    exporter_down("Site", "site-probe", "its own location."),
+    exporter_down("Site", "site-probe", MARKER, "its own location."),
 
     reload_failed("Site", MARKER),
 

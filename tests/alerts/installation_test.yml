@@ -217,3 +217,39 @@ tests:
           - {labels: '{component="postgres",pg_cluster="a"}', value: 1}
           - {labels: '{component="redis"}', value: 1}
           - {labels: '{component="site"}', value: 1}
+
+  - name: "RedisNoExporter: production's target disappears beside a staging at the same address; test gets a label and loses it again"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_answering_sentinels{job="r",instance="a",env="production"}', values: 3x80 stale}
+      - {series: 'redis_sentinel_answering_sentinels{job="r",instance="a",env="staging"}', values: 3x160}
+      - {series: 'redis_sentinel_answering_sentinels{job="r",instance="b",env="test"}', values: 3x40 _x40 3x80}
+      - {series: 'redis_sentinel_answering_sentinels{job="r",instance="b",env="test",team="new"}', values: _x41 3x39}
+    promql_expr_test:
+      - eval_time: 30m
+        expr: 'count by (env) (ALERTS{alertname="RedisNoExporter",alertstate="firing"})'
+        exp_samples: [{labels: '{env="production"}', value: 1}]
+
+  - name: "RedisNoExporter: another exporter of the suite in the same job does not replace it"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_answering_sentinels{job="redis-sentinel",instance="a"}', values: 3x4 stale}
+      - {series: 'sentinel_exporter_build_info{job="redis-sentinel",instance="b"}', values: 1x40}
+      - {series: 'up{job="redis-sentinel",instance="b"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="RedisNoExporter",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: "RedisExporterDown: a is down in a job with any name and other targets; c is no exporter"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_answering_sentinels{job="all",instance="a"}', values: 3x4 stale}
+      - {series: 'redis_sentinel_answering_sentinels{job="all",instance="b"}', values: 3x40}
+      - {series: 'up{job="all",instance="a"}', values: 1x4 0x36}
+      - {series: 'up{job="all",instance="b"}', values: 1x40}
+      - {series: 'up{job="all",instance="c"}', values: 0x40}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count by (alertname, instance) (ALERTS{alertname=~"RedisNoExporter|.+ExporterDown",alertstate="firing"})'
+        exp_samples: [{labels: '{alertname="RedisExporterDown",instance="a"}', value: 1}]
