@@ -3,6 +3,7 @@ import difflib
 import math
 import pathlib
 import re
+import warnings
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NoReturn
@@ -16,6 +17,10 @@ LARGEST_FILE_BYTES = 1 << 20
 # A rule that kept one of these would no longer merge the exporters of one service, or would overwrite the label.
 NOT_KEPT = {"instance", "job", "pod", "site", "replica", "prometheus_replica", "alertname", "alertstate", "severity",
             "priority", "component"}
+TARGET_LABELS = {"job", "instance", "site"}  # The rules use them, but no exporter sets them.
+# PromQL reads the first two as numbers. The dashboards already have variables with the other names.
+RESERVED_NAMES = {"inf", "nan", "datasource", "runbooks"}
+KUBERNETES_NAME = r"[a-zA-Z0-9]([\w.-]{0,61}[a-zA-Z0-9])?"
 
 
 class SettingsError(Exception):
@@ -111,17 +116,28 @@ def _selector(value: _Value) -> tuple[Matcher, ...]:
     return tuple(one._replace(value=f'"{one.value[1:-1]}"') for one in matchers)
 
 
+def _exporter_selector(value: _Value, known: Known) -> tuple[Matcher, ...]:
+    matchers = _selector(value)
+    for label, operator, _ in matchers:
+        if label in known.labels and label not in TARGET_LABELS and not operator.startswith("!"):
+            value.fail(f"{label}: the exporters use this label themselves, so the rules would miss their series; "
+                       "select by a label that only the targets have, such as job or namespace")
+    return matchers
+
+
 def _check_regular_expression(value: _Value, pattern: str) -> None:
     try:
-        re.compile(pattern)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")  # Python warns of [[:alpha:]], which Prometheus supports.
+            re.compile(pattern)
     except re.error as error:
         value.fail(f"{pattern!r} is not a regular expression: {error}")
-    if re.search(r"\(\?<?[=!]|\\[1-9]", pattern):
-        value.fail(f"{pattern!r}: Prometheus supports neither lookaround nor backreferences")
+    if re.search(r"\(\?(<?[=!]|[>#]|P=)|\\[1-9Z]|[*+?}]\+", pattern):
+        value.fail(f"{pattern!r}: Prometheus supports no lookaround, backreferences, possessive matching or \\Z")
 
 
 def _can_be_kept(label: str, known: Known) -> bool:
-    return label not in NOT_KEPT and label not in known.labels
+    return label not in NOT_KEPT and label not in known.labels and label.lower() not in RESERVED_NAMES
 
 
 def _kept_label(value: _Value, known: Known) -> str:
@@ -143,12 +159,29 @@ def _link(name: str, value: _Value) -> str:
     return address + "/" if address and name == "runbooks" else address
 
 
+def _jobs(value: _Value) -> dict[str, str]:
+    entries = value.entries(EXPORTERS, "exporter")
+    jobs = Settings().jobs | {name: one.text(r"""[^\s"'`{}\\]+( [^\s"'`{}\\]+)*""", "the name of a job")
+                              for name, one in entries.items()}
+    for name, one in entries.items():
+        if other := next((other for other, job in jobs.items() if other != name and job == jobs[name]), None):
+            one.fail(f"is also the job of {other}; leave a shared job out, and the rules recognise each exporter by its series")
+    return jobs
+
+
+def _kubernetes_label(name: str, value: _Value) -> str:
+    if not re.fullmatch(rf"([a-z0-9.-]{{1,253}}/)?{KUBERNETES_NAME}", name, re.ASCII):
+        value.fail("is not the name of a Kubernetes label")
+    return value.text(f"({KUBERNETES_NAME})?", "the value of a Kubernetes label")
+
+
 def _kubernetes(value: _Value) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     for key, one in value.entries(("name_prefix", "namespace", "labels")).items():
         if key == "labels":
-            fields["object_labels"] = {name: label.text(r"[\w.-]{0,63}", "the value of a Kubernetes label")
-                                       for name, label in one.entries().items()}
+            fields["object_labels"] = {name: _kubernetes_label(name, label) for name, label in one.entries().items()}
+        elif key == "namespace":
+            fields[key] = one.text("([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?", "lower-case letters, digits and inner hyphens")
         else:
             fields[key] = one.text("([a-z0-9][a-z0-9-]{0,62})?", "lower-case letters, digits and hyphens")
     return fields
@@ -175,15 +208,16 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "links", "thresholds", "for", "leave_out", "kubernetes")
     fields: dict[str, Any] = {}
     for key, value in (_Value(document, str(path), "").entries(keys) if document else {}).items():
-        if key in ("selector", "node_selector"):
+        if key == "selector":
+            fields[key] = _exporter_selector(value, known)
+        elif key == "node_selector":
             fields[key] = _selector(value)
         elif key == "keep_labels":
             fields[key] = tuple(dict.fromkeys(_kept_label(one, known) for one in value.items()))
         elif key == "exporters":
             fields[key] = tuple(one.one_of(EXPORTERS, "exporter") for one in value.items())
         elif key == "jobs":
-            fields[key] = Settings().jobs | {name: one.text(r"""[^\s"'`{}\\]+( [^\s"'`{}\\]+)*""", "the name of a job")
-                                             for name, one in value.entries(EXPORTERS, "exporter").items()}
+            fields[key] = _jobs(value)
         elif key == "links":
             fields[key] = {name: _link(name, one) for name, one in value.entries(("runbooks", "dashboards")).items()}
         elif key == "thresholds":

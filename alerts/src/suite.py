@@ -17,6 +17,8 @@ from rule import Alert, Rule, RuleFile, Threshold
 from settings import EXPORTERS, Known, Settings
 
 GENERATED = "sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md."
+# Labels of alerts, or of series that the rules read, that no expression names.
+UNNAMED_LABELS = ("answers", "others", "version", "revision", "flavor", "standby", "type")
 LINKS = """
 The addresses with which the links in alerts begin. Set both labels in your copy, or `links` in the settings of
 sentinel-rules:
@@ -44,8 +46,8 @@ def thresholds() -> list[Threshold]:
 def known() -> Known:
     rules = [rule for _, of_file in sources(Settings()) for rule in of_file]
     text = " ".join(rule.expr for rule in rules if not isinstance(rule, Threshold))
-    lists = re.findall(r"\b(?:by|on|ignoring|group_left) \(([^)]*)\)", text)
-    labels = {*re.findall(r"\w+", " ".join(lists)), *re.findall(r'(\w+)(?:=~?|!=|!~)"', text), "answers", "others"}
+    lists = re.findall(r"\b(?:by|without|on|ignoring|group_left) \(([^)]*)\)", text)
+    labels = {*re.findall(r"\w+", " ".join(lists)), *re.findall(r'(\w+)(?:=~?|!=|!~)"', text), *UNNAMED_LABELS}
     return Known({rule.name for rule in rules if isinstance(rule, Alert)}, {one.name: one.most for one in thresholds()}, labels)
 
 

@@ -6,6 +6,7 @@
 exporters: [postgres-ha, redis-sentinel, backup-status]
 
 # Matchers that are added to every series of the exporters. A label that is compared with = is also kept (see below).
+# The exporters' own labels, such as `service` and `scope`, can only exclude series, with != or !~.
 selector: 'cluster="eu1", namespace=~"shop-.*"'
 
 # Labels that separate environments. Series that differ in one of them are never merged, and alerts carry them.
@@ -13,6 +14,7 @@ selector: 'cluster="eu1", namespace=~"shop-.*"'
 keep_labels: [namespace, team]
 
 # The names of the scrape jobs. With them, an exporter that has never been up is reported, too.
+# Leave out a job that has several kinds of exporter.
 jobs:
   postgres-ha: postgres-ha-exporter
   redis-sentinel: redis-sentinel-exporter
