@@ -8,8 +8,21 @@ groups:
   - name: backup-status
     interval: 15s
     rules:
+      # Backup scripts often write a series of this name for node_exporter or a Pushgateway. Those are left out.
+      - record: backup:last_run_success
+        expr: >-
+          max by (namespace, env, environment, team, backup) (
+            backup_last_run_success{backup!=""}
+            unless on (namespace, env, environment, team, job, instance) (
+              up == 1
+              unless on (namespace, env, environment, team, job, instance) (
+                backup_retention_objective_seconds or backup_drill_age_objective_seconds
+              )
+            )
+          )
+
       - alert: BackupFailed
-        expr: max by (namespace, env, environment, team, backup) (backup_last_run_success) == 0
+        expr: backup:last_run_success == 0
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -39,7 +52,7 @@ groups:
           and on (namespace, env, environment, team, backup) (
             backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
           )
-          unless max by (namespace, env, environment, team, backup) (backup_last_run_success) == 0
+          unless backup:last_run_success == 0
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -64,7 +77,7 @@ groups:
           and on (namespace, env, environment, team, backup) (
             backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
           )
-          unless max by (namespace, env, environment, team, backup) (backup_last_run_success) == 0
+          unless backup:last_run_success == 0
           unless max by (namespace, env, environment, team, backup) (backup_restorable) == 0
         for: 1m
         keep_firing_for: 2m
@@ -89,7 +102,7 @@ groups:
           unless on (namespace, env, environment, team, backup) (
             backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
           )
-          unless max by (namespace, env, environment, team, backup) (backup_last_run_success) == 0
+          unless backup:last_run_success == 0
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -160,7 +173,7 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
 
       - alert: BackupDrillFailed
-        expr: max by (namespace, env, environment, team, drill) (backup_drill_success) == 0
+        expr: max by (namespace, env, environment, team, drill) (backup_drill_success{drill!=""}) == 0
         for: 1m
         keep_firing_for: 2m
         labels:

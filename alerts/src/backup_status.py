@@ -1,6 +1,6 @@
 """The rules of alerts/backup-status.yml."""
 from common import labels_renamed, name_conflict, no_exporter, reload_failed
-from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, threshold
+from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
     "backup-status.yml", group="backup-status", interval="15s", prefix="backup", component="backup", about="""
@@ -16,9 +16,17 @@ RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
     threshold("backup:wal_waiting_segments", 2, "How many completed WAL segments may wait at any time."),
 
+    record(
+        "backup:last_run_success",
+        why="Backup scripts often write a series of this name for node_exporter or a Pushgateway. Those are left out.",
+        expr=f"""
+            max by (backup) (
+              backup_last_run_success{{backup!=""}}
+              unless on (job, instance) (up == 1 unless on (job, instance) ({MARKER}))
+            )"""),
     alert(
         "BackupFailed", P1,
-        expr="max by (backup) (backup_last_run_success) == 0",
+        expr="backup:last_run_success == 0",
         summary="""
             {{ $labels.backup }}: the last backup failed{{ range printf "max(backup_last_run_exit_code{backup='%s'}) > 0"
             $labels.backup | query }} (exit status {{ .Value }}){{ end }}{{ range printf "max by (state)
@@ -35,7 +43,7 @@ RULES: list[Rule] = [
         expr="""
             max by (backup) (backup_restorable) == 0
             and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
-            unless on (backup) max by (backup) (backup_last_run_success) == 0""",
+            unless on (backup) backup:last_run_success == 0""",
         summary="{{ $labels.backup }}: no valid backup is left in any place",
         description="""
             Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the
@@ -48,7 +56,7 @@ RULES: list[Rule] = [
         expr="""
             time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
             and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
-            unless on (backup) max by (backup) (backup_last_run_success) == 0
+            unless on (backup) backup:last_run_success == 0
             unless on (backup) max by (backup) (backup_restorable) == 0""",
         summary="{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}",
         description="""
@@ -61,7 +69,7 @@ RULES: list[Rule] = [
         expr="""
             time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
             unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
-            unless on (backup) max by (backup) (backup_last_run_success) == 0""",
+            unless on (backup) backup:last_run_success == 0""",
         summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
         description="""
             The exporter has not found a single file that would restore. Often its configuration names the wrong
@@ -165,7 +173,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupDrillFailed", P2, for_="1m",
-        expr="max by (drill) (backup_drill_success) == 0",
+        expr='max by (drill) (backup_drill_success{drill!=""}) == 0',
         summary="{{ $labels.drill }}: the last drill failed",
         description="""
             The restore or failover that it tests would not have worked in an emergency, either. The exporter's

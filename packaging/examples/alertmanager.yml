@@ -50,10 +50,10 @@ inhibit_rules:
     target_matchers: ['alertname=~"RedisWritesLost|RedisFailoverNotPossible|RedisWeakened"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'pg_cluster!=""']
-    target_matchers: ['alertname=~"Postgres.+"']
+    target_matchers: ['alertname=~"Postgres.+"', 'component="postgres"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'master_name!=""']
-    target_matchers: ['alertname=~"Redis.+"']
+    target_matchers: ['alertname=~"Redis.+"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
   # The write port, and possibly all servers that an exporter knows, were on the lost site.
   - source_matchers: ['alertname="SiteFailoverAwaited"']

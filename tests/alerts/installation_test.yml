@@ -1,5 +1,6 @@
 # What an existing Prometheus installation adds: target labels, other environments and other job names.
-rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/site-probe.yml]
+rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/site-probe.yml,
+             ../../alerts/backup-status.yml]
 evaluation_interval: 15s
 tests:
   - name: "ExporterLabelsRenamed: job a fires, once for two observers, and resolves; b honours the labels, and c is another
@@ -253,3 +254,18 @@ tests:
       - eval_time: 8m
         expr: 'count by (alertname, instance) (ALERTS{alertname=~"RedisNoExporter|.+ExporterDown",alertstate="firing"})'
         exp_samples: [{labels: '{alertname="RedisExporterDown",instance="a"}', value: 1}]
+
+  - name: "BackupFailed: fires for the exporter's backup a, and not for the series of a script or of another job"
+    interval: 15s
+    input_series:
+      - {series: 'backup_last_run_success{job="b",instance="x",backup="a"}', values: 0x20}
+      - {series: 'backup_retention_objective_seconds{job="b",instance="x",backup="a"}', values: 60x20}
+      - {series: 'up{job="b",instance="x"}', values: 1x20}
+      - {series: 'backup_last_run_success{job="script"}', values: 0x20}
+      - {series: 'backup_last_run_success{job="node",instance="y",backup="home"}', values: 0x20}
+      - {series: 'backup_last_run_success{job="node",instance="y",backup="a"}', values: 1x20}
+      - {series: 'up{job="node",instance="y"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (backup) (ALERTS{alertname="BackupFailed"})'
+        exp_samples: [{labels: '{backup="a"}', value: 1}]

@@ -779,7 +779,7 @@
    old: "by_hand|down", new: "by_hand"}
 
 # ---- Backups
-- {rule: BackupFailed, name: all observers must see it fail, old: max by (backup) (backup_last, new: min by (backup) (backup_last}
+- {rule: "backup:last_run_success", alert: BackupFailed, name: all observers must see it fail, old: max by, new: min by}
 - {rule: BackupFailed, name: the states that it is not in, old: "'}) == 1\"", new: "'}) == 0\""}
 - {rule: BackupNoneLeft, name: all observers must miss them, old: max by (backup) (backup_restorable), new: min by (backup) (backup_restorable)}
 - {rule: BackupNoneLeft, name: also where there never was one, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}

@@ -33,6 +33,7 @@ spec:
         - {name: pg_cluster, matchType: "!=", value: ""}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "Postgres.+"}
+        - {name: component, matchType: "=", value: "postgres"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
@@ -40,6 +41,7 @@ spec:
         - {name: master_name, matchType: "!=", value: ""}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "Redis.+"}
+        - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
     # The write port, and possibly all servers that an exporter knows, were on the lost site.
     - sourceMatch:
