@@ -256,7 +256,13 @@ groups:
             {{ with query "sentinel:links" }}{{ first . | label "dashboards" }}{{ end }}/d/sentinel-ha-overview
 
       - alert: ExporterLabelsRenamed
-        expr: group by (namespace, env, environment, team, job) (backup_retention_objective_seconds{exported_backup!=""})
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            backup_place_state{exported_place!=""} or backup_place_state{exported_target_site!=""}
+            or backup_place_state{exported_state!=""}
+            or backup_retention_objective_seconds{exported_backup!=""}
+            or backup_drill_age_objective_seconds{exported_drill!=""}
+          )
         for: 1m
         keep_firing_for: 2m
         labels:

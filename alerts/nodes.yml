@@ -43,7 +43,7 @@ groups:
             )
             and on (host) (
               label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
-              or postgres_ha_member_info
+              or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
               or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
             )
           )
@@ -82,7 +82,7 @@ groups:
                 )
                 and on (host) (
                   label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
-                  or postgres_ha_member_info
+                  or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
                   or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
                 )
               )

@@ -353,8 +353,13 @@ groups:
           group by (namespace, env, environment, team, job) (
             ha_look_interval_seconds{exported_service=~"dns"}
             or ha_look_interval_seconds{service=~"dns",exported_scope!="",exported_service=""}
-            or pihole_dns_up{exported_pihole!=""}
             or pihole_config_drift_items{exported_component!=""}
+            or pihole_config_drift_items{exported_reference!=""}
+            or pihole_lists{exported_enabled!=""}
+            or pihole_lists{exported_status!=""}
+            or pihole_dns_up{exported_pihole!=""}
+            or pihole_state{exported_state!=""}
+            or pihole_degraded{exported_reason!=""}
           )
         for: 1m
         keep_firing_for: 2m

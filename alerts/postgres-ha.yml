@@ -1234,10 +1234,21 @@ groups:
             ha_look_interval_seconds{exported_service=~"postgres.*"}
             or ha_look_interval_seconds{service=~"postgres.*",exported_scope!="",exported_service=""}
             or postgres_ha_member_up{exported_pg_cluster!=""}
+            or postgres_ha_member_up{exported_target_site!=""}
             or postgres_ha_member_up{exported_member!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_haproxy!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_proxy!=""}
+            or postgres_ha_haproxy_routing_mismatch{exported_server!=""}
+            or postgres_ha_route_state_seconds_total{exported_route!=""}
+            or postgres_ha_route_state_seconds_total{exported_session!=""}
+            or sentinel_exporter_collector_doubted{exported_collector!=""}
+            or sentinel_exporter_collector_doubted{exported_target!=""}
+            or postgres_ha_member_state{exported_state!=""}
             or postgres_ha_etcd_up{exported_endpoint!=""}
             or postgres_ha_patroni_role{exported_role!=""}
             or postgres_ha_application_connections{exported_application!=""}
+            or postgres_ha_slot_retained_bytes{exported_slot!=""}
+            or postgres_ha_incidents_total{exported_kind!=""}
           )
         for: 1m
         keep_firing_for: 2m

@@ -938,8 +938,15 @@ groups:
           group by (namespace, env, environment, team, job) (
             ha_look_interval_seconds{exported_service=~"redis"}
             or ha_look_interval_seconds{service=~"redis",exported_scope!="",exported_service=""}
+            or redis_sentinel_node_up{exported_master_name!=""}
             or redis_sentinel_node_up{exported_node!=""}
             or redis_sentinel_answering_sentinels{exported_deployment!=""}
+            or redis_sentinel_sentinel_up{exported_sentinel!=""}
+            or redis_sentinel_config_mismatch{exported_key!=""}
+            or redis_sentinel_events_total{exported_event!=""}
+            or redis_sentinel_incidents_total{exported_kind!=""}
+            or redis_sentinel_failover_blocked{exported_reason!=""}
+            or redis_sentinel_node_errors_total{exported_error!=""}
           )
         for: 1m
         keep_firing_for: 2m

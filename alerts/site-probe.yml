@@ -958,6 +958,14 @@ groups:
             or ha_look_interval_seconds{service=~"site|site_path",exported_scope!="",exported_service=""}
             or site_info{exported_target_site!=""}
             or site_info{exported_role!=""}
+            or site_dns_active{exported_record!=""}
+            or site_dns_active{exported_resolver!=""}
+            or site_check_up{exported_check!=""}
+            or site_check_failure_info{exported_reason!=""}
+            or site_dependency_up{exported_dependency!=""}
+            or site_address_up{exported_address!=""}
+            or site_anchor_up{exported_anchor!=""}
+            or site_wireguard_up{exported_peer!=""}
           )
         for: 1m
         keep_firing_for: 2m

@@ -214,7 +214,9 @@ RULES: list[Rule] = [
 
     reload_failed("Backup", MARKER),
 
-    labels_renamed(FILE, {"backup": "backup_retention_objective_seconds"}),
+    labels_renamed(FILE, {
+        **dict.fromkeys(("place", "target_site", "state"), "backup_place_state"),
+        "backup": "backup_retention_objective_seconds", "drill": "backup_drill_age_objective_seconds"}),
 
     define("backup:watched_for_a_day", "backup_place_bytes and backup_place_bytes offset 1d"),
     name_conflict(

@@ -73,7 +73,7 @@ def reload_failed(begin: str, marker: str) -> Alert:
 
 
 def labels_renamed(file: RuleFile, labels: dict[str, str]) -> Alert:
-    """labels: each label that a target might have as well, with a series that carries it."""
+    """labels: a series for each of the exporter's labels that its rules use. tests/alerts/portability reports missing ones."""
     renamed = [f'{series}{{exported_{label}!=""}}' for label, series in labels.items()]
     if file.services:
         renamed[:0] = [f'ha_look_interval_seconds{{exported_service=~"{file.services}"}}',

@@ -17,8 +17,8 @@ def host(series: str, label: str) -> str:
 
 
 def on_suite_machines(series: str) -> str:
-    known = " or ".join((host("sentinel_exporter_build_info", "instance"), "postgres_ha_member_info",
-                         host("redis_sentinel_node_up", "node")))
+    members = 'label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")'  # Targets often have a label `host`.
+    known = " or ".join((host("sentinel_exporter_build_info", "instance"), members, host("redis_sentinel_node_up", "node")))
     return f"max without (host) ({host(series, 'instance')} and on (ANY_ENVIRONMENT, host) ({known}))"
 
 

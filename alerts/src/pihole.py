@@ -253,7 +253,10 @@ RULES: list[Rule] = [
 
     reload_failed("Pihole", MARKER),
 
-    labels_renamed(FILE, {"pihole": "pihole_dns_up", "component": "pihole_config_drift_items"}),
+    labels_renamed(FILE, {
+        **dict.fromkeys(("component", "reference"), "pihole_config_drift_items"),
+        **dict.fromkeys(("enabled", "status"), "pihole_lists"),
+        "pihole": "pihole_dns_up", "state": "pihole_state", "reason": "pihole_degraded"}),
 
     # Events.
 

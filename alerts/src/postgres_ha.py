@@ -749,9 +749,14 @@ RULES: list[Rule] = [
 
     reload_failed("Postgres", MARKER),
 
-    labels_renamed(FILE, {"pg_cluster": "postgres_ha_member_up", "member": "postgres_ha_member_up",
-                          "endpoint": "postgres_ha_etcd_up", "role": "postgres_ha_patroni_role",
-                          "application": "postgres_ha_application_connections"}),
+    labels_renamed(FILE, {
+        **dict.fromkeys(("pg_cluster", "target_site", "member"), "postgres_ha_member_up"),
+        **dict.fromkeys(("haproxy", "proxy", "server"), "postgres_ha_haproxy_routing_mismatch"),
+        **dict.fromkeys(("route", "session"), "postgres_ha_route_state_seconds_total"),
+        **dict.fromkeys(("collector", "target"), "sentinel_exporter_collector_doubted"),
+        "state": "postgres_ha_member_state", "endpoint": "postgres_ha_etcd_up", "role": "postgres_ha_patroni_role",
+        "application": "postgres_ha_application_connections", "slot": "postgres_ha_slot_retained_bytes",
+        "kind": "postgres_ha_incidents_total"}),
 
     name_conflict(
         nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",

@@ -587,7 +587,11 @@ RULES: list[Rule] = [
 
     reload_failed("Redis", MARKER),
 
-    labels_renamed(FILE, {"node": "redis_sentinel_node_up", "deployment": "redis_sentinel_answering_sentinels"}),
+    labels_renamed(FILE, {
+        **dict.fromkeys(("master_name", "node"), "redis_sentinel_node_up"),
+        "deployment": "redis_sentinel_answering_sentinels", "sentinel": "redis_sentinel_sentinel_up",
+        "key": "redis_sentinel_config_mismatch", "event": "redis_sentinel_events_total", "kind": "redis_sentinel_incidents_total",
+        "reason": "redis_sentinel_failover_blocked", "error": "redis_sentinel_node_errors_total"}),
 
     record(
         "redis:node_run_ids",

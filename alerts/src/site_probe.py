@@ -506,7 +506,10 @@ RULES: list[Rule] = [
 
     reload_failed("Site", MARKER),
 
-    labels_renamed(FILE, {"target_site": "site_info", "role": "site_info"}),
+    labels_renamed(FILE, {
+        **dict.fromkeys(("target_site", "role"), "site_info"), **dict.fromkeys(("record", "resolver"), "site_dns_active"),
+        "check": "site_check_up", "reason": "site_check_failure_info", "dependency": "site_dependency_up",
+        "address": "site_address_up", "anchor": "site_anchor_up", "peer": "site_wireguard_up"}),
 
     name_conflict(nothing_shared("site_dns_active", "", "record", ("resolver", "target_site")), "public service",
                   why="An environment has one public name. Exporters that query different names watch different services."),
