@@ -1,7 +1,7 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
-from queries import CLUSTER, MASTER, ago, fresh, now_or_unknown, pace, pihole_states, watched
+from queries import CLUSTER, MASTER, ago, fresh, now_or_unknown, pace, pihole_states, watched, worst
 from server_load import server_load
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
 
@@ -84,6 +84,7 @@ def redis() -> list[Json]:
 
     aof, aof_wanted, rdb = (of_node(f"redis_sentinel_persistence_{name}") for name in ("aof_write_ok", "aof_enabled", "rdb_ok"))
 
+    addresses = f"redis_sentinel_master_addresses{{{MASTER}}}"
     return [
         row("Redis"),
         table("Redis Sentinel", """Sentinels that respond, replicas that they could promote, and masters that they announce.
@@ -91,7 +92,7 @@ def redis() -> list[Json]:
               runbook of RedisSentinelsDisagree.""", (15, 4),
               [Query(now_or_unknown(f"redis_sentinel_reachable_sentinels{{{MASTER}}}", "master_name")),
                Query(now_or_unknown(f"redis_sentinel_eligible_replicas{{{MASTER}}}", "master_name")),
-               Query(now_or_unknown(f"redis_sentinel_master_addresses{{{MASTER}}}", "master_name"))],
+               Query(f"max by (master_name) ({fresh(addresses)}) or {watched(addresses, 'master_name')}")],
               [Column("master_name", "Master"),
                Column("Value #A", "Sentinels up", 130, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
                Column("Value #B", "Eligible replicas", 150, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
@@ -173,7 +174,7 @@ def sites() -> list[Json]:
 
 def backups() -> list[Json]:
     def point(source: str) -> str:
-        return f'max by (backup) (backup_recovery_point_timestamp_seconds{{from="{source}"}})'
+        return worst(f'backup_recovery_point_timestamp_seconds{{from="{source}"}}', "backup")
 
     # If the WAL archive is older than the backup, the backup's recovery point still applies.
     with_wal = f"{point('wal')} > {point('backup')} or {point('backup')} and {point('wal')}"
@@ -204,7 +205,7 @@ def backups() -> list[Json]:
               "-", by="backup", sort="Backup"),
         timeline("Backup history", """The result of the latest run at each moment. Red: check the log of that run, then run
                  it again.""",
-                 (24, 5), [Query(f"max by (backup) ({fresh('backup_last_run_success')})", "{{backup}}")],
+                 (24, 5), [Query(worst(fresh("backup_last_run_success"), "backup"), "{{backup}}")],
                  words({"0": ("FAILED", BROKEN), "1": ("OK", WORKS)})),
     ]
 

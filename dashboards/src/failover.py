@@ -2,7 +2,7 @@
 from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, bars, dashboard, limits,
                      row, table, timeline, words)
 from budget import this_month
-from queries import SCOPE, changes, fresh, history, longest_outage, notable, works
+from queries import SCOPE, changes, fresh, history, longest_outage, notable, works, worst
 from shared import ANNOTATIONS, HISTORY, LINKS, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
 # These match whole services as users see them, not a single Pi-hole or a single site.
@@ -129,12 +129,12 @@ def history_of_all() -> list[Json]:
 
 
 def details() -> list[Json]:
-    drill = "max by (drill) (backup_drill_success)"
+    drill = worst("backup_drill_success", "drill")
     return [
         row("Sites and drills"),
         timeline("Health check history", """Each check of each site. If only one check of a site fails, the server responds
                  and something behind it is down. See that check on the status page of site-probe.""", (8, 6),
-                 [Query(f"max by (target_site, check) ({fresh('site_check_up')})", "{{target_site}} {{check}}")],
+                 [Query(worst(fresh("site_check_up"), "target_site, check"), "{{target_site}} {{check}}")],
                  UP_DOWN, legend=False),
         table("DNS propagation", """How long each resolver took to follow the last change of the record. A late resolver
               caches for longer than the TTL allows. Ask its operator, or lower the TTL.""", (6, 6),
@@ -143,7 +143,7 @@ def details() -> list[Json]:
         table("Drills", """Tests of failover and restore. FAILED: fix the cause, then run the drill again. Overdue: run it
               this week.""", (10, 6),
               [Query(f"{drill} or max by (drill) (backup_drill_age_objective_seconds) * 0 - 1"),
-               Query("(time() - max by (drill) (backup_drill_last_success_timestamp_seconds)) / 86400"),
+               Query(f"(time() - {worst('backup_drill_last_success_timestamp_seconds', 'drill')}) / 86400"),
                Query(f"({overdue()}) * 0 + 1 or max by (drill) (backup_drill_age_objective_seconds) * 0")],
               [Column("drill", "Drill"),
                Column("Value #A", "Last result", 100, mappings=words(
@@ -157,7 +157,7 @@ def details() -> list[Json]:
 def overdue() -> str:
     """Returns the drills whose last success is too old, or that never succeeded."""
     allowed = "max by (drill) (backup_drill_age_objective_seconds)"
-    last = "max by (drill) (backup_drill_last_success_timestamp_seconds)"
+    last = worst("backup_drill_last_success_timestamp_seconds", "drill")
     return f"{allowed} < time() - {last} or {allowed} unless {last}"
 
 

@@ -6,7 +6,7 @@ from grafana import (BROKEN, CALM, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, 
 from budget import left_of_month
 from queries import (CLUSTER, SCOPE, ago, called, condition, down_for, firing, fresh, history, history_of_kind,
                     leads, lost_without_leader, newest, no_successor, nothing_to_say, pihole_states,  soon, watched,
-                    without_leader, works)
+                    without_leader, works, worst)
 from shared import (ANNOTATIONS, HISTORY, LINKS, PIHOLE, PRIORITY, RUNBOOKS, STATE, TO_COMPONENTS, TO_FAILOVER,
                     VARIABLES)
 
@@ -69,7 +69,7 @@ def answer() -> list[Json]:
 
 def services() -> list[Json]:
     dns = 'service="dns"'
-    runs = f"""max by (backup) ({fresh("backup_last_run_success")})
+    runs = f"""{worst(fresh("backup_last_run_success"), "backup")}
         or {watched("backup_deadline_timestamp_seconds", "backup")} unless on (backup)
         {fresh("backup_deadline_timestamp_seconds")}"""
 
@@ -84,9 +84,9 @@ def services() -> list[Json]:
               UNKNOWN: its exporter is down; see Component Health.""", (24, 4),
               [Query(condition(works('service="site", scope="all"', "service"), USERS_SUFFER), "Users"),
                Query(condition(never_down(works(SITES, "scope")), 'component="site"',
-                               f"max by (scope) ({fresh(f'ha_service_up{{{SITES}}}')}) == 0"), "Sites"),
+                               f"max by (KEPT, scope) ({fresh(f'ha_service_up{{{SITES}}}')}) == 0"), "Sites"),
                Query(condition(works(f'{dns}, scope="all"', "service"), 'component="dns"',
-                               f"max by (scope) ({fresh(f'ha_service_up{{{dns}}}')}) == 0"), "DNS"),
+                               f"max by (KEPT, scope) ({fresh(f'ha_service_up{{{dns}}}')}) == 0"), "DNS"),
                Query(condition(databases, 'component="postgres"', NO_SUCCESSOR), "PostgreSQL"),
                Query(condition(works(REDIS, "scope"), 'component="redis"', NO_REDIS_SUCCESSOR), "Redis"),
                Query(condition(never_down(runs), 'component="backup"', f"({runs}) == 0"), "Backups")],
@@ -180,7 +180,7 @@ def parts() -> list[Json]:
               "suffix:s", logarithmic=True, links=[TO_COMPONENTS]),
         table("Backup status", """Red: the last run failed, or the next backup is overdue. Run it manually today. The age is
               that of the newest restorable backup.""", (12, 4),
-              [Query(f"""max by (backup) ({last_run})
+              [Query(f"""{worst(last_run, "backup")}
                      or {watched("backup_deadline_timestamp_seconds", "backup")} unless on (backup)
                      {fresh("backup_deadline_timestamp_seconds")}"""),
                Query(f"time() - {success}"), Query(f"{deadline} - time()")],

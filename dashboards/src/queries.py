@@ -32,12 +32,12 @@ def watched(series: str, by: str, value: int = -1) -> str:
 
 def now_or_unknown(series: str, by: str) -> str:
     """Returns the current value, or -1 if there is none."""
-    return f"max by ({by}) ({fresh(series)}) or {watched(series, by)}"
+    return f"{worst(fresh(series), by)} or {watched(series, by)}"
 
 
 def newest(series: str, by: str) -> str:
     """Returns the current value, or else the last one within a day."""
-    return f"(max by ({by}) ({fresh(series)}) or max by ({by}) (last_over_time({series}[1d:1m])))"
+    return f"({worst(fresh(series), by)} or {worst(f'last_over_time({series}[1d:1m])', by)})"
 
 
 def pace(counter: str) -> str:
@@ -45,9 +45,14 @@ def pace(counter: str) -> str:
     return f"(rate({counter}[5m]) and {fresh(counter)})"
 
 
+def worst(series: str, by: str) -> str:
+    """Returns the best value among the exporters of an environment, and the lowest of those among the chosen environments."""
+    return f"min by ({by}) (max by (KEPT, {by}) ({series}))"
+
+
 def _up(match: str, by: str) -> str:
-    """A service is up if one of its exporters sees it up. If several environments are chosen, the worst one counts."""
-    return f"min by ({by}) (max by (KEPT, {by}) ({fresh(f'ha_service_up{{{match}}}')}))"
+    """A service is up if one of its exporters sees it up."""
+    return worst(fresh(f"ha_service_up{{{match}}}"), by)
 
 
 def works(match: str, by: str) -> str:
@@ -135,8 +140,9 @@ def without_leader(match: str) -> str:
     def then(after: str) -> str:
         return fresh(f'ha_without{{{match}, by!="machine", after=~"{after}"}}')
 
-    return f"""(max by ({by}, gone) ({then("takes_over|works")} * 3 or {then("by_hand")} * 2 or {then("down")} or {then("unknown")} * -1)
-      and on ({by}, gone) {_takes_leader(match)} and on ({by}) max by ({by}) ({fresh(f'ha_service_up{{{match}}}')}) == 1)"""
+    outcomes = f'{then("takes_over|works")} * 3 or {then("by_hand")} * 2 or {then("down")} or {then("unknown")} * -1'
+    return f"""({worst(outcomes, f"{by}, gone")}
+      and on ({by}, gone) {_takes_leader(match)} and on ({by}) {_up(match, by)} == 1)"""
 
 
 def lost_without_leader(match: str) -> str:
