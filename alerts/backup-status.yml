@@ -14,7 +14,7 @@ groups:
           max by (namespace, env, environment, team, backup) (
             backup_last_run_success{backup!=""}
             unless on (namespace, env, environment, team, job, instance) (
-              up == 1
+              (up == 1 or push_time_seconds)
               unless on (namespace, env, environment, team, job, instance) (
                 backup_retention_objective_seconds or backup_drill_age_objective_seconds
               )

@@ -22,7 +22,7 @@ RULES: list[Rule] = [
         expr=f"""
             max by (backup) (
               backup_last_run_success{{backup!=""}}
-              unless on (job, instance) (up == 1 unless on (job, instance) ({MARKER}))
+              unless on (job, instance) ((up == 1 or push_time_seconds) unless on (job, instance) ({MARKER}))
             )"""),
     alert(
         "BackupFailed", P1,

@@ -265,6 +265,8 @@ tests:
       - {series: 'backup_last_run_success{job="node",instance="y",backup="home"}', values: 0x20}
       - {series: 'backup_last_run_success{job="node",instance="y",backup="a"}', values: 1x20}
       - {series: 'up{job="node",instance="y"}', values: 1x20}
+      - {series: 'backup_last_run_success{job="cron",backup="pushed"}', values: 0x20}
+      - {series: 'push_time_seconds{job="cron"}', values: 1x20}
     promql_expr_test:
       - eval_time: 2m
         expr: 'count by (backup) (ALERTS{alertname="BackupFailed"})'
