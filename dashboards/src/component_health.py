@@ -1,7 +1,7 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
-from queries import CLUSTER, MASTER, ago, fresh, now_or_unknown, pace, pihole_states, watched, worst
+from queries import CLUSTER, MASTER, ago, count_or_unknown, fresh, now_or_unknown, pace, pihole_states, watched, worst
 from server_load import server_load
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
 
@@ -38,7 +38,7 @@ def postgres() -> list[Json]:
         table("PostgreSQL cluster", """Writable: the number of members that accept writes. 0 is an outage, and 2 a split
               brain: stop one at once. Without an etcd quorum, Patroni demotes the leader. Elections: those of etcd within a
               day; if there are many, check its disks and links.""", (15, 4),
-              [Query(now_or_unknown(writable, "pg_cluster")),
+              [Query(count_or_unknown(writable, "pg_cluster")),
                Query(f"""min by (pg_cluster) (max by (pg_cluster, target_site)
                      ({fresh(f'postgres_ha_etcd_quorum{{{CLUSTER}}}')}))
                      or {watched(f'postgres_ha_etcd_quorum{{{CLUSTER}}}', 'pg_cluster')}"""),
@@ -84,7 +84,6 @@ def redis() -> list[Json]:
 
     aof, aof_wanted, rdb = (of_node(f"redis_sentinel_persistence_{name}") for name in ("aof_write_ok", "aof_enabled", "rdb_ok"))
 
-    addresses = f"redis_sentinel_master_addresses{{{MASTER}}}"
     return [
         row("Redis"),
         table("Redis Sentinel", """Sentinels that respond, replicas that they could promote, and masters that they announce.
@@ -92,7 +91,7 @@ def redis() -> list[Json]:
               runbook of RedisSentinelsDisagree.""", (15, 4),
               [Query(now_or_unknown(f"redis_sentinel_reachable_sentinels{{{MASTER}}}", "master_name")),
                Query(now_or_unknown(f"redis_sentinel_eligible_replicas{{{MASTER}}}", "master_name")),
-               Query(f"max by (master_name) ({fresh(addresses)}) or {watched(addresses, 'master_name')}")],
+               Query(count_or_unknown(f"redis_sentinel_master_addresses{{{MASTER}}}", "master_name"))],
               [Column("master_name", "Master"),
                Column("Value #A", "Sentinels up", 130, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),
                Column("Value #B", "Eligible replicas", 150, mappings=words(NOBODY_KNOWS), thresholds=limits("text", (0, BROKEN), (1, "text")), solid=False),

@@ -35,6 +35,11 @@ def now_or_unknown(series: str, by: str) -> str:
     return f"{worst(fresh(series), by)} or {watched(series, by)}"
 
 
+def count_or_unknown(series: str, by: str) -> str:
+    """The same for a count that should be 1. Neither 0 nor more than 1 is hidden by another environment."""
+    return f"{worst(fresh(series), by)} == 0 or max by ({by}) ({fresh(series)}) or {watched(series, by)}"
+
+
 def newest(series: str, by: str) -> str:
     """Returns the current value, or else the last one within a day."""
     return f"({worst(fresh(series), by)} or {worst(f'last_over_time({series}[1d:1m])', by)})"
