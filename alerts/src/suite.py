@@ -18,7 +18,7 @@ from settings import EXPORTERS, Known, Settings
 
 GENERATED = "sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md."
 # Labels of alerts, or of series that the rules read, that no expression names.
-UNNAMED_LABELS = ("answers", "others", "version", "revision", "flavor", "standby", "type")
+UNNAMED_LABELS = ("answers", "others", "who", "version", "revision", "flavor", "standby", "type")
 LINKS = """
 The addresses with which the links in alerts begin. Set both labels in your copy, or `links` in the settings of
 sentinel-rules:

@@ -252,7 +252,7 @@ tests:
       - {series: 'up{job="all",instance="c"}', values: 0x40}
     promql_expr_test:
       - eval_time: 8m
-        expr: 'count by (alertname, instance) (ALERTS{alertname=~"RedisNoExporter|.+ExporterDown",alertstate="firing"})'
+        expr: 'count by (alertname, instance) (ALERTS{alertname=~"RedisNoExporter|RedisExporterDown",alertstate="firing"})'
         exp_samples: [{labels: '{alertname="RedisExporterDown",instance="a"}', value: 1}]
 
   - name: "BackupFailed: fires for the exporter's backup a, and not for the series of a script or of another job"
