@@ -479,7 +479,8 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter.
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # backup:shared_address_seconds = 900.
       - alert: BackupNoExporter
         expr: >-
           (
@@ -493,9 +494,12 @@ groups:
                 unless on (job, instance) (
                   up == 0
                   or (
-                    count_over_time(
-                      (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (backup_retention_objective_seconds)) > 1)[1d:5m]
-                    ) > 3
+                    (
+                      300
+                      * count_over_time(
+                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (backup_retention_objective_seconds)) > 1)[1d:5m]
+                      )
+                    ) > 900
                   )
                 )
               )

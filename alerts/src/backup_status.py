@@ -210,7 +210,7 @@ RULES: list[Rule] = [
         description="The last successful drill is older than the objective allows. Run the drill.",
         dashboard=HEALTH),
 
-    no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
+    *no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
 
     reload_failed("Backup", MARKER),
 

@@ -22,14 +22,17 @@ def _within_a_day(marker: str) -> str:
     return " or ".join(f"last_over_time({series}[1d])" for series in marker.split(" or "))
 
 
-def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str = P1, for_: str = "90s") -> Alert:
+def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str = P1, for_: str = "90s") -> list[Rule]:
     """begin: of the alert's name. marker: series that only this exporter has, joined by `or`. unwatched: what is not
     monitored then."""
     lately = _within_a_day(marker)
-    # After a change of labels, the old series stays visible beside the new one for up to five minutes.
-    shared_address = f"""count_over_time(
-        (count by (ANY_ENVIRONMENT, job, instance) (group by (job, instance) ({marker.partition(" or ")[0]})) > 1)[1d:5m]) > 3"""
-    return alert(
+    shared = threshold(f"{begin.lower()}:shared_address_seconds", 900, """
+        How long an exporter's address must have been in several environments at once to count as shared. After a change of
+        labels, the old series may stay visible beside the new one for five minutes.""")
+    shared_address = f"""300 * count_over_time(
+        (count by (ANY_ENVIRONMENT, job, instance) (group by (job, instance) ({marker.partition(" or ")[0]})) > 1)[1d:5m]
+        ) > scalar({shared.name})"""
+    return [shared, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         why="""
             Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
@@ -45,7 +48,7 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         description=f"""
                    Prometheus cannot scrape any exporter of this kind, or has no target for it. {unwatched} not
                    monitored, and no other alert of this rule file can fire.""",
-        dashboard=OVERVIEW)
+        dashboard=OVERVIEW)]
 
 
 def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:

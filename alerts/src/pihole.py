@@ -247,7 +247,7 @@ RULES: list[Rule] = [
             The exporter's status page shows the reason.""",
         dashboard=OVERVIEW),
 
-    no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
+    *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 
     exporter_down("Pihole", "pihole", MARKER, "its own site."),
 

@@ -725,7 +725,7 @@ RULES: list[Rule] = [
             usually its password has changed). The database may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope"),
 
-    no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
+    *no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 
     exporter_down("Postgres", "postgres-ha", MARKER, """
         its own site. The view of clients on this exporter's site is missing, and so is the state of the

@@ -567,7 +567,7 @@ RULES: list[Rule] = [
             or the network are wrong.""",
         dashboard=OVERVIEW),
 
-    no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
+    *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 
     exporter_down("Redis", "redis-sentinel", MARKER, """
         its own site. The view of clients on this exporter's site is missing, and so is the state of the

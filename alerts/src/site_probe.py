@@ -500,7 +500,7 @@ RULES: list[Rule] = [
             site may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW),
 
-    no_exporter("Site", "site-probe", MARKER, "The sites are"),
+    *no_exporter("Site", "site-probe", MARKER, "The sites are"),
 
     exporter_down("Site", "site-probe", MARKER, "its own location."),
 

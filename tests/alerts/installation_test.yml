@@ -1,6 +1,5 @@
 # What an existing Prometheus installation adds: target labels, other environments and other job names.
-rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/site-probe.yml,
-             ../../alerts/backup-status.yml]
+rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/site-probe.yml, ../../alerts/backup-status.yml]
 evaluation_interval: 15s
 tests:
   - name: "ExporterLabelsRenamed: job a fires, once for two observers, and resolves; b honours the labels, and c is another

@@ -797,11 +797,11 @@
 - {rule: BackupMissed, name: minimum over observers, old: time() - max by, new: time() - min by}
 - {rule: BackupMissed, name: boundary, old: "> 0", new: ">= 0"}
 - {rule: BackupMissed, name: also one that never worked, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
-- {rule: BackupMissed, name: also one that failed, old: unless on (backup) max by (backup) (backup_last_run_success) == 0, new: ""}
+- {rule: BackupMissed, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
 - {rule: BackupMissed, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupNeverSucceeded, name: minimum over observers, old: time() - max by, new: time() - min by}
 - {rule: BackupNeverSucceeded, name: also one that worked, old: "unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
-- {rule: BackupNeverSucceeded, name: also one that failed, old: unless on (backup) max by (backup) (backup_last_run_success) == 0, new: ""}
+- {rule: BackupNeverSucceeded, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
 - {rule: BackupNeverSucceeded, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupWalGap, name: all observers must see it, old: max by, new: min by}
 - {rule: BackupWalGap, name: two pages for one backup, old: "unless on (backup) max by (backup) (backup_restorable) == 0", new: ""}
