@@ -67,7 +67,7 @@ std::string Join(const std::vector<std::string>& parts, std::string_view separat
 
 std::string LowerHex(std::string_view bytes) {
   std::string text;
-  for (const unsigned char byte : bytes) absl::StrAppendFormat(&text, "%02x", byte);
+  for (const unsigned char byte : bytes) text += absl::StrFormat("%02x", byte);
   return text;
 }
 
@@ -77,7 +77,7 @@ std::string PercentEncoded(std::string_view text, std::string_view keep) {
     if (IsUnreserved(c) || keep.find(c) != keep.npos)
       encoded += c;
     else
-      absl::StrAppendFormat(&encoded, "%%%02X", static_cast<unsigned char>(c));
+      encoded += absl::StrFormat("%%%02X", static_cast<unsigned char>(c));
   }
   return encoded;
 }
