@@ -17,6 +17,7 @@ struct Hosts {
   std::optional<NodeSettings> settings = NodeSettings{0, true, true, false, 0, 10};
   std::function<void(MasterView&)> adjust = [](auto&) {};
   std::set<std::string> in_tilt;
+  bool was_diskless = false;  // Only the first poll finds a diskless load configured.
 
   Hosts() { Attach({k2, k3}); }
   void Attach(const std::vector<std::string>& replicas) {
@@ -49,6 +50,7 @@ struct Hosts {
         begin += 0.1;
         RedisEvidence e = NodeEvidence(begin, begin + 0.01, name, response);
         std::get<NodeLook>(e.seen).settings = settings;
+        if (was_diskless) std::get<NodeLook>(e.seen).settings->loads_diskless = at == 0;
         if (options.redis_nodes) Step(d, {e});
       }
     }
@@ -243,10 +245,9 @@ TEST(RedisForecast, AfterADisklessLoadOnlyANewerSnapshotCounts) {
 
 TEST(RedisForecast, ADisklessLoadIsRememberedAfterTheSettingChanges) {
   Hosts hosts;
-  hosts.settings->loads_diskless = true;
   hosts.UseSnapshots(20, 5);
-  EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
-  hosts.settings->loads_diskless = false;
+  EXPECT_EQ(hosts.Answer(k1), "yes");
+  hosts.was_diskless = true;
   EXPECT_EQ(hosts.Answer(k1), "quick_reboot unknown");
 }
 
