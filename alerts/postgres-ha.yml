@@ -1245,8 +1245,7 @@ groups:
             or postgres_ha_haproxy_routing_mismatch{exported_server!=""}
             or postgres_ha_route_state_seconds_total{exported_route!=""}
             or postgres_ha_route_state_seconds_total{exported_session!=""}
-            or sentinel_exporter_collector_doubted{exported_collector!=""}
-            or sentinel_exporter_collector_doubted{exported_target!=""}
+            or sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch",exported_target!=""}
             or postgres_ha_member_state{exported_state!=""}
             or postgres_ha_etcd_up{exported_endpoint!=""}
             or postgres_ha_patroni_role{exported_role!=""}
@@ -1278,11 +1277,15 @@ groups:
       - alert: ServiceNameConflict
         expr: >-
           count by (namespace, env, environment, team, pg_cluster) (
-            group without (system_identifier, target_site, member, server_version, host, port) (postgres_ha_member_info)
+            group without (system_identifier, target_site, member, server_version, host, port, exported_host, exported_port) (
+              postgres_ha_member_info
+            )
           )
           > max by (namespace, env, environment, team, pg_cluster) (
             count by (namespace, env, environment, team, pg_cluster, system_identifier) (
-              group without (target_site, member, server_version, host, port) (postgres_ha_member_info)
+              group without (target_site, member, server_version, host, port, exported_host, exported_port) (
+                postgres_ha_member_info
+              )
             )
           )
         for: 5m

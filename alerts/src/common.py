@@ -77,7 +77,7 @@ def reload_failed(begin: str, marker: str) -> Alert:
 
 def labels_renamed(file: RuleFile, labels: dict[str, str]) -> Alert:
     """labels: a series for each of the exporter's labels that its rules use. tests/alerts/portability reports missing ones."""
-    renamed = [f'{series}{{exported_{label}!=""}}' for label, series in labels.items()]
+    renamed = [f'{series}{{exported_{label}!=""}}'.replace("}{", ",") for label, series in labels.items()]
     if file.services:
         renamed[:0] = [f'ha_look_interval_seconds{{exported_service=~"{file.services}"}}',
                        f'ha_look_interval_seconds{{service=~"{file.services}",exported_scope!=""}}']

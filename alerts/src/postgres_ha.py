@@ -753,14 +753,15 @@ RULES: list[Rule] = [
         **dict.fromkeys(("pg_cluster", "target_site", "member"), "postgres_ha_member_up"),
         **dict.fromkeys(("haproxy", "proxy", "server"), "postgres_ha_haproxy_routing_mismatch"),
         **dict.fromkeys(("route", "session"), "postgres_ha_route_state_seconds_total"),
-        **dict.fromkeys(("collector", "target"), "sentinel_exporter_collector_doubted"),
+        "target": 'sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}',
         "state": "postgres_ha_member_state", "endpoint": "postgres_ha_etcd_up", "role": "postgres_ha_patroni_role",
         "application": "postgres_ha_application_connections", "slot": "postgres_ha_slot_retained_bytes",
         "kind": "postgres_ha_incidents_total"}),
 
     name_conflict(
         nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",
-                       ("target_site", "member", "server_version", "host", "port")), "{{ $labels.pg_cluster }}",
+                       ("target_site", "member", "server_version", "host", "port", "exported_host", "exported_port")),
+        "{{ $labels.pg_cluster }}",
         why="The members of one cluster have the same system identifier.", of="pg_cluster"),
 
     alert(

@@ -270,3 +270,12 @@ tests:
       - eval_time: 2m
         expr: 'count by (backup) (ALERTS{alertname="BackupFailed"})'
         exp_samples: [{labels: '{backup="a"}', value: 1}]
+
+  - name: "ServiceNameConflict and ExporterLabelsRenamed: not for target labels that the rules of that exporter do not use"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_member_info{pg_cluster="a",member="m",system_identifier="1",host="h",exported_host="m"}', values: 1x40}
+      - {series: 'postgres_ha_member_info{pg_cluster="a",member="n",system_identifier="2",host="h",exported_host="n"}', values: 1x40}
+      - {series: 'sentinel_exporter_collector_doubted{job="site",collector="check",target="t",exported_target="public"}', values: 0x40}
+    promql_expr_test:
+      - {eval_time: 8m, expr: 'ALERTS{alertname=~"ServiceNameConflict|ExporterLabelsRenamed"}'}
