@@ -48,7 +48,7 @@ class Known:
     """What settings may refer to."""
     alerts: Collection[str]
     thresholds: Mapping[str, float]  # With the largest value of each.
-    labels: Collection[str]  # Those that the rules use themselves.
+    labels: Mapping[str, Collection[str]]  # Those that the rules use themselves, for each exporter.
 
 
 @dataclass(frozen=True)
@@ -116,28 +116,34 @@ def _selector(value: _Value) -> tuple[Matcher, ...]:
     return tuple(one._replace(value=f'"{one.value[1:-1]}"') for one in matchers)
 
 
-def _exporter_selector(value: _Value, known: Known) -> tuple[Matcher, ...]:
-    matchers = _selector(value)
-    for label, operator, _ in matchers:
-        if label in known.labels and label not in TARGET_LABELS and not operator.startswith("!"):
+def _check_selector(value: _Value, settings: Settings, known: Known) -> None:
+    """A matcher on one of the exporters' own labels must accept the series that lack this label."""
+    own = {label for exporter in settings.exporters for label in known.labels[exporter]} - TARGET_LABELS
+    for label, operator, quoted in settings.selector:
+        matches_empty = _compiled(quoted[1:-1].replace("\\\\", "\\")).fullmatch("") if "~" in operator else quoted == '""'
+        if label in own and bool(matches_empty) == operator.startswith("!"):
             value.fail(f"{label}: the exporters use this label themselves, so the rules would miss their series; "
                        "select by a label that only the targets have, such as job or namespace")
-    return matchers
+
+
+def _compiled(pattern: str) -> re.Pattern[str]:
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore")  # Python warns of [[:alpha:]], which Prometheus supports.
+        return re.compile(pattern)
 
 
 def _check_regular_expression(value: _Value, pattern: str) -> None:
     try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")  # Python warns of [[:alpha:]], which Prometheus supports.
-            re.compile(pattern)
+        _compiled(pattern)
     except re.error as error:
         value.fail(f"{pattern!r} is not a regular expression: {error}")
-    if re.search(r"\(\?(<?[=!]|[>#]|P=)|\\[1-9Z]|[*+?}]\+", pattern):
+    if re.search(r"\(\?(<?[=!]|[>#]|P=)|\\[1-9Z]|[*+?}]\+", re.sub(r"\\\W", "x", pattern)):
         value.fail(f"{pattern!r}: Prometheus supports no lookaround, backreferences, possessive matching or \\Z")
 
 
 def _can_be_kept(label: str, known: Known) -> bool:
-    return label not in NOT_KEPT and label not in known.labels and label.lower() not in RESERVED_NAMES
+    is_used = any(label in labels for labels in known.labels.values())
+    return label not in NOT_KEPT and not is_used and label.lower() not in RESERVED_NAMES
 
 
 def _kept_label(value: _Value, known: Known) -> str:
@@ -207,10 +213,9 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     document = _document(path)
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "links", "thresholds", "for", "leave_out", "kubernetes")
     fields: dict[str, Any] = {}
-    for key, value in (_Value(document, str(path), "").entries(keys) if document else {}).items():
-        if key == "selector":
-            fields[key] = _exporter_selector(value, known)
-        elif key == "node_selector":
+    entries = _Value(document, str(path), "").entries(keys) if document else {}
+    for key, value in entries.items():
+        if key in ("selector", "node_selector"):
             fields[key] = _selector(value)
         elif key == "keep_labels":
             fields[key] = tuple(dict.fromkeys(_kept_label(one, known) for one in value.items()))
@@ -231,6 +236,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
         else:
             fields |= _kubernetes(value)
     settings = Settings(**fields)
+    if settings.selector:
+        _check_selector(entries["selector"], settings, known)
     # Otherwise the rules for two values of a label would record the same series in a store that has both.
     selected = [one.label for one in settings.selector if one.operator == "=" and _can_be_kept(one.label, known)]
     return replace(settings, keep_labels=tuple(dict.fromkeys([*settings.keep_labels, *selected])))

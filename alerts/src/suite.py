@@ -18,7 +18,7 @@ from settings import EXPORTERS, Known, Settings
 
 GENERATED = "sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md."
 # Labels of alerts, or of series that the rules read, that no expression names.
-UNNAMED_LABELS = ("answers", "others", "who", "version", "revision", "flavor", "standby", "type")
+UNNAMED_LABELS = ("answers", "others", "who", "cause", "kind", "version", "revision", "flavor", "standby", "type")
 LINKS = """
 The addresses with which the links in alerts begin. Set both labels in your copy, or `links` in the settings of
 sentinel-rules:
@@ -43,12 +43,17 @@ def thresholds() -> list[Threshold]:
     return [rule for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Threshold)]
 
 
-def known() -> Known:
-    rules = [rule for _, of_file in sources(Settings()) for rule in of_file]
-    text = " ".join(rule.expr for rule in rules if not isinstance(rule, Threshold))
+def _labels_of(exporter: str) -> set[str]:
+    text = " ".join(rule.expr for _, rules in sources(Settings(exporters=(exporter,))) for rule in rules
+                    if not isinstance(rule, Threshold))
     lists = re.findall(r"\b(?:by|without|on|ignoring|group_left) \(([^)]*)\)", text)
-    labels = {*re.findall(r"\w+", " ".join(lists)), *re.findall(r'(\w+)(?:=~?|!=|!~)"', text), *UNNAMED_LABELS}
-    return Known({rule.name for rule in rules if isinstance(rule, Alert)}, {one.name: one.most for one in thresholds()}, labels)
+    used = {*re.findall(r"\w+", " ".join(lists)), *re.findall(r'(\w+)(?:=~?|!=|!~)"', text), *UNNAMED_LABELS}
+    return used | {label.removeprefix("exported_") for label in used}
+
+
+def known() -> Known:
+    alerts = {rule.name for _, rules in sources(Settings()) for rule in rules if isinstance(rule, Alert)}
+    return Known(alerts, {one.name: one.most for one in thresholds()}, {name: _labels_of(name) for name in EXPORTERS})
 
 
 def rule_files(settings: Settings) -> dict[str, str]:

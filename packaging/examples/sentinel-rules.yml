@@ -6,7 +6,7 @@
 exporters: [postgres-ha, redis-sentinel, backup-status]
 
 # Matchers that are added to every series of the exporters. A label that is compared with = is also kept (see below).
-# The exporters' own labels, such as `service` and `scope`, can only exclude series, with != or !~.
+# A matcher on one of the exporters' own labels must accept series without that label, as `scope!="test"` does.
 selector: 'cluster="eu1", namespace=~"shop-.*"'
 
 # Labels that separate environments. Series that differ in one of them are never merged, and alerts carry them.
