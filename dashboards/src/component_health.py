@@ -1,7 +1,7 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
-from queries import CLUSTER, MASTER, ago, count_or_unknown, fresh, now_or_unknown, pace, pihole_states, watched, worst
+from queries import CLUSTER, MASTER, ago, count_or_unknown, fresh, last_backup_run, now_or_unknown, pace, pihole_states, watched, worst
 from server_load import server_load
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
 
@@ -204,7 +204,7 @@ def backups() -> list[Json]:
               "-", by="backup", sort="Backup"),
         timeline("Backup history", """The result of the latest run at each moment. Red: check the log of that run, then run
                  it again.""",
-                 (24, 5), [Query(worst(fresh("backup_last_run_success"), "backup"), "{{backup}}")],
+                 (24, 5), [Query(last_backup_run(), "{{backup}}")],
                  words({"0": ("FAILED", BROKEN), "1": ("OK", WORKS)})),
     ]
 

@@ -5,8 +5,8 @@ from grafana import (BROKEN, CALM, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, 
                      dashboard, graph, limits, link, table, tiles, timeline, words)
 from budget import left_of_month
 from queries import (CLUSTER, SCOPE, ago, called, condition, down_for, firing, fresh, history, history_of_kind,
-                    leads, lost_without_leader, newest, no_successor, nothing_to_say, pihole_states,  soon, watched,
-                    without_leader, works, worst)
+                    last_backup_run, leads, lost_without_leader, newest, no_successor, nothing_to_say, pihole_states, soon,
+                    watched, without_leader, works)
 from shared import (ANNOTATIONS, HISTORY, LINKS, PIHOLE, PRIORITY, RUNBOOKS, STATE, TO_COMPONENTS, TO_FAILOVER,
                     VARIABLES)
 
@@ -69,7 +69,7 @@ def answer() -> list[Json]:
 
 def services() -> list[Json]:
     dns = 'service="dns"'
-    runs = f"""{worst(fresh("backup_last_run_success"), "backup")}
+    runs = f"""{last_backup_run()}
         or {watched("backup_deadline_timestamp_seconds", "backup")} unless on (backup)
         {fresh("backup_deadline_timestamp_seconds")}"""
 
@@ -160,7 +160,6 @@ def events() -> list[Json]:
 
 
 def parts() -> list[Json]:
-    last_run = fresh("backup_last_run_success")
     deadline = newest("backup_deadline_timestamp_seconds", "backup")
     success = newest("backup_last_success_timestamp_seconds", "backup")
     return [
@@ -180,7 +179,7 @@ def parts() -> list[Json]:
               "suffix:s", logarithmic=True, links=[TO_COMPONENTS]),
         table("Backup status", """Red: the last run failed, or the next backup is overdue. Run it manually today. The age is
               that of the newest restorable backup.""", (12, 4),
-              [Query(f"""{worst(last_run, "backup")}
+              [Query(f"""{last_backup_run()}
                      or {watched("backup_deadline_timestamp_seconds", "backup")} unless on (backup)
                      {fresh("backup_deadline_timestamp_seconds")}"""),
                Query(f"time() - {success}"), Query(f"{deadline} - time()")],

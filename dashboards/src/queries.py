@@ -36,7 +36,7 @@ def now_or_unknown(series: str, by: str) -> str:
 
 
 def count_or_unknown(series: str, by: str) -> str:
-    """The same for a count that should be 1. Neither 0 nor more than 1 is hidden by another environment."""
+    """The same for a count that should be 1. A healthy environment hides neither another's 0 nor its 2."""
     return f"{worst(fresh(series), by)} == 0 or max by ({by}) ({fresh(series)}) or {watched(series, by)}"
 
 
@@ -53,6 +53,11 @@ def pace(counter: str) -> str:
 def worst(series: str, by: str) -> str:
     """Returns the best value among the exporters of an environment, and the lowest of those among the chosen environments."""
     return f"min by ({by}) (max by (KEPT, {by}) ({series}))"
+
+
+def last_backup_run() -> str:
+    """Returns whether the last run of each backup succeeded. Scripts often write a series of the same name, which is left out."""
+    return worst(f"{fresh('backup_last_run_success')} and on (job, instance) backup_retention_objective_seconds", "backup")
 
 
 def _up(match: str, by: str) -> str:
