@@ -96,8 +96,8 @@ void AddPicture(const Incident& incident, Document& document) {
     end = std::max(end, std::min(alert.end, limit));
   }
   const std::size_t left_out = incident.outages.size() + incident.alerts.size() - bars.size();
-  const std::string caption =
-      absl::StrFormat("<p>Only the list below shows the alerts that did not page (%d).</p>\n", left_out);
+  const std::string caption = absl::StrFormat(
+      "<p>The picture omits the alerts that did not page (%d). The list below includes them.</p>\n", left_out);
   document.Picture(BarsSvg(bars, incident.Begin(), end) + (left_out > 0 ? caption : ""));
 }
 
