@@ -16,7 +16,7 @@ groups:
             unless on (namespace, env, environment, team, job, instance) (
               (up == 1 or push_time_seconds)
               unless on (namespace, env, environment, team, job, instance) (
-                backup_retention_objective_seconds or backup_drill_age_objective_seconds
+                backup_retention_objective_seconds or backup_deadline_timestamp_seconds
               )
             )
           )

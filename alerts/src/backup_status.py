@@ -19,10 +19,13 @@ RULES: list[Rule] = [
     record(
         "backup:last_run_success",
         why="Backup scripts often write a series of this name for node_exporter or a Pushgateway. Those are left out.",
-        expr=f"""
+        expr="""
             max by (backup) (
-              backup_last_run_success{{backup!=""}}
-              unless on (job, instance) ((up == 1 or push_time_seconds) unless on (job, instance) ({MARKER}))
+              backup_last_run_success{backup!=""}
+              unless on (job, instance) (
+                (up == 1 or push_time_seconds)
+                unless on (job, instance) (backup_retention_objective_seconds or backup_deadline_timestamp_seconds)
+              )
             )"""),
     alert(
         "BackupFailed", P1,

@@ -57,7 +57,8 @@ def worst(series: str, by: str) -> str:
 
 def last_backup_run() -> str:
     """Returns whether the last run of each backup succeeded. Scripts often write a series of the same name, which is left out."""
-    return worst(f"{fresh('backup_last_run_success')} and on (job, instance) backup_retention_objective_seconds", "backup")
+    own = "backup_retention_objective_seconds or backup_deadline_timestamp_seconds"
+    return worst(f"{fresh('backup_last_run_success')} and on (job, instance) ({own})", "backup")
 
 
 def _up(match: str, by: str) -> str:
