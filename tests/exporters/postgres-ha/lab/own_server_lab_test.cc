@@ -88,7 +88,8 @@ TEST_F(OwnServers, FullDiskIsAnOutage) {
                                                    // all sessions.
                                                    p.Is("postgres_ha_member_state", {{"state", "broken"}}, 1));
   });
-  EXPECT_FALSE(server.Ask(fill + "1)"));
+  // A single row may fit again by now, for example after the server has restarted.
+  EXPECT_FALSE(server.Ask(fill + "65536)"));
   server.MakeRoom();
   exporter.Await(20, "it is up", [](const Page& p) { return p.Is("ha_service_up", kPostgres, 1); });
 }
