@@ -236,7 +236,7 @@ checks(scored_drill exporters/sentinelctl packaging/sentinel-backup-run tests/ex
 checks(bench_judge unit AFTER nothing COMMAND ${tests}/bench/judge_test.py)
 checks(calm_judge unit AFTER nothing COMMAND ${tests}/false-alarms/judge_test.py)
 checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
-checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/page/standard_series.cc
+checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
 checks(postgres-ha_probe release
   COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)

@@ -11,7 +11,7 @@
 #include "exporters/pihole/eyes/identity_eye.h"
 #include "exporters/pihole/eyes/upstream_eye.h"
 #include "exporters/pihole/page/page.h"
-#include "exporters/pihole/page/standard_series.h"
+#include "exporters/pihole/probe/standard_series.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include "common/scrape/wiring.h"
 #include "exporters/postgres-ha/config.h"
 #include "exporters/postgres-ha/eyes/anchor_eye.h"
-#include "exporters/postgres-ha/eyes/application_eye.h"
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 #include "exporters/postgres-ha/eyes/canary_eye.h"
 #include "exporters/postgres-ha/eyes/etcd_eye.h"
 #include "exporters/postgres-ha/eyes/etcd_watch_eye.h"

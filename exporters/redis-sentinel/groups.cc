@@ -7,7 +7,7 @@
 #include "exporters/redis-sentinel/eyes/events_eye.h"
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
-#include "exporters/redis-sentinel/eyes/server_prober.h"
+#include "exporters/redis-sentinel/probe/prober.h"
 #include "exporters/redis-sentinel/eyes/write_canary_eye.h"
 #include "exporters/redis-sentinel/page/page.h"
 

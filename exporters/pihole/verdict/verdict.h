@@ -9,7 +9,7 @@
 #include "exporters/pihole/causes.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/evidence.h"
-#include "exporters/pihole/verdict/degradation_tracker.h"
+#include "exporters/pihole/verdict/degradation.h"
 #include "exporters/pihole/verdict/snapshot.h"
 #include "exporters/pihole/verdict/upstream_traffic.h"
 

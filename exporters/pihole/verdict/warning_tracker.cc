@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "exporters/pihole/verdict/degradation_tracker.h"
+#include "exporters/pihole/verdict/degradation.h"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
-#include "exporters/postgres-ha/probe/statistics.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
 #include "exporters/postgres-ha/probe/table_statistics.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 

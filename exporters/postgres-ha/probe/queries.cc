@@ -1,5 +1,5 @@
 // The queries behind /probe. The label `collector`, the names, the types and the labels are postgres_exporter's.
-#include "exporters/postgres-ha/probe/statistics.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
 
 namespace {
 

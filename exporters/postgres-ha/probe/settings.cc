@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/probe/statistics.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
 
 #include <charconv>
 

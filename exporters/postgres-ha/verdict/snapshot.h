@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "exporters/postgres-ha/incidents.h"
-#include "exporters/postgres-ha/verdict/blocked_clients.h"
 #include "exporters/postgres-ha/verdict/canary_facts.h"
+#include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/etcd_facts.h"
 #include "exporters/postgres-ha/verdict/haproxy_facts.h"
 #include "exporters/postgres-ha/verdict/patroni_facts.h"

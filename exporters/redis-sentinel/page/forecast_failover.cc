@@ -11,7 +11,7 @@
 #include "exporters/redis-sentinel/page/page.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replica_lag.h"
+#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

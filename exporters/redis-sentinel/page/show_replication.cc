@@ -4,7 +4,7 @@
 
 #include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
-#include "exporters/redis-sentinel/verdict/replica_lag.h"
+#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

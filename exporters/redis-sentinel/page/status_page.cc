@@ -8,7 +8,7 @@
 #include "common/verdict/words.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replica_lag.h"
+#include "exporters/redis-sentinel/verdict/replication_lag.h"
 
 namespace {
 

@@ -8,9 +8,9 @@
 #include "common/verdict/proof.h"
 #include "common/verdict/service.h"
 #include "common/verdict/tri.h"
+#include "exporters/redis-sentinel/verdict/clients.h"
 #include "exporters/redis-sentinel/verdict/failover_progress.h"
 #include "exporters/redis-sentinel/verdict/membership.h"
-#include "exporters/redis-sentinel/verdict/new_clients.h"
 
 // The Sentinels ping every node once a second. These functions use their results to interpret the exporter's own polls.
 

@@ -4,7 +4,7 @@
 
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
-#include "exporters/redis-sentinel/verdict/replica_lag.h"
+#include "exporters/redis-sentinel/verdict/replication_lag.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 
 namespace {

@@ -8,7 +8,7 @@
 #include "common/json.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
-#include "exporters/redis-sentinel/page/standard_series.h"
+#include "exporters/redis-sentinel/probe/standard_series.h"
 
 // Whatever INFO contains, each line of the page is a comment or a distinct redis_* series with a finite value.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

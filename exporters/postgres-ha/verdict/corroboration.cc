@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/corroborator.h"
+#include "exporters/postgres-ha/verdict/corroboration.h"
 
 #include "exporters/postgres-ha/verdict/members.h"
 

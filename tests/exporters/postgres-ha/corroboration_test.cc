@@ -1,5 +1,5 @@
 // A failed connection counts only if no other path saw the server work meanwhile.
-#include "exporters/postgres-ha/verdict/corroborator.h"
+#include "exporters/postgres-ha/verdict/corroboration.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 
 #include "tests/exporters/postgres-ha/replay.h"
 
-namespace corroborator_test {
+namespace corroboration_test {
 
 // Servers are identified by their start times.
 constexpr int kUnreachable = 0;
@@ -96,4 +96,4 @@ TEST_F(Corroboration, FollowsTheServerAndNotThePathInRandomHistories) {
   }
 }
 
-}  // namespace corroborator_test
+}  // namespace corroboration_test

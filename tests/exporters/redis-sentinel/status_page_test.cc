@@ -7,7 +7,7 @@
 #include "tests/exporters/redis-sentinel/deployed.h"
 #include "tests/support/report.h"
 
-namespace report_test {
+namespace status_page_test {
 
 using testing::HasSubstr;
 
@@ -257,4 +257,4 @@ TEST(RedisReport, ReplicaThatNeedsAFullCopyCannotTakeOver) {
     }
 }
 
-}  // namespace report_test
+}  // namespace status_page_test

@@ -1,10 +1,10 @@
-#include "exporters/redis-sentinel/eyes/server_prober.h"
+#include "exporters/redis-sentinel/probe/prober.h"
 
 #include <algorithm>
 
 #include "common/log.h"
 #include "common/system/errors.h"
-#include "exporters/redis-sentinel/page/standard_series.h"
+#include "exporters/redis-sentinel/probe/standard_series.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "exporters/pihole/verdict/degradation_tracker.h"
+#include "exporters/pihole/verdict/degradation.h"
 
 namespace {
 

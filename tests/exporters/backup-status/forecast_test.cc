@@ -5,7 +5,7 @@
 #include "exporters/backup-status/page/page.h"
 #include "tests/exporters/backup-status/replay.h"
 
-namespace without_test {
+namespace forecast_test {
 
 using testing::HasSubstr;
 
@@ -115,4 +115,4 @@ TEST(BackupForecasts, ManyBackupsWithASinglePlaceShareOneRow) {
   EXPECT_EQ(forecasts[0].scope, "db0 and 34 more backups");
 }
 
-}  // namespace without_test
+}  // namespace forecast_test

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/new_clients.h"
+#include "exporters/redis-sentinel/verdict/clients.h"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include "tests/exporters/pihole/replay.h"
 #include "tests/support/report.h"
 
-namespace report_test {
+namespace status_page_test {
 
 using enum ProbeOutcome;
 
@@ -105,4 +105,4 @@ TEST(PiholesReport, DistinguishesTheRemainingStates) {
   EXPECT_EQ(StatusReport(Piholes(ThreePiholes()).Snapshot(NowAt(0))).now.grade, Grade::kUnknown);
 }
 
-}  // namespace report_test
+}  // namespace status_page_test

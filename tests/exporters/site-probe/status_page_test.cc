@@ -5,7 +5,7 @@
 #include "tests/exporters/site-probe/replay.h"
 #include "tests/support/report.h"
 
-namespace report_test {
+namespace status_page_test {
 
 // `late` is a resolver that still leads to home.
 void Look(Sites& sites, double at, Reason home, Reason cloud, const std::string& leads, const std::string& late = "") {
@@ -179,4 +179,4 @@ TEST(SitesReport, AnOldFailureIsNotTheCauseOfALaterUnknownState) {
   EXPECT_THAT(PageOf(sites, 320), testing::HasSubstr(R"(scope="all",who="all",cause="own_network_fails")"));
 }
 
-}  // namespace report_test
+}  // namespace status_page_test

@@ -5,7 +5,7 @@
 
 #include "tests/exporters/backup-status/replay.h"
 
-namespace page_test {
+namespace status_page_test {
 
 using testing::HasSubstr;
 
@@ -163,4 +163,4 @@ TEST(BackupPage, ExplainsWhyThereIsNoBackup) {
   EXPECT_EQ(card.rows.at(0).second, "pgbackrest: did not finish in time");
 }
 
-}  // namespace page_test
+}  // namespace status_page_test

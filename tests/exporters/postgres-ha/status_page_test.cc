@@ -9,7 +9,7 @@
 #include "tests/support/files.h"
 #include "tests/support/report.h"
 
-namespace report_test {
+namespace status_page_test {
 
 using testing::HasSubstr;
 
@@ -280,4 +280,4 @@ TEST(PostgresReport, BlamesASilentEtcdOnlyWhileAMemberOnItsSiteResponds) {
   }
 }
 
-}  // namespace report_test
+}  // namespace status_page_test

@@ -4,7 +4,7 @@
 
 #include "tests/exporters/pihole/replay.h"
 
-namespace differences_test {
+namespace successors_test {
 
 using namespace std::chrono_literals;
 using testing::Contains;
@@ -149,4 +149,4 @@ TEST(PiholeDifferences, TheDomainHasOneNameInAllVersions) {
   EXPECT_EQ(settings_of(R"({"dns": {"domain": "lan"}})"), settings_of(R"({"dns": {"domain": {"name": "lan"}}})"));
 }
 
-}  // namespace differences_test
+}  // namespace successors_test

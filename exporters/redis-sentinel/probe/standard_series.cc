@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/page/standard_series.h"
+#include "exporters/redis-sentinel/probe/standard_series.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/eyes/server_prober.h"
+#include "exporters/redis-sentinel/probe/prober.h"
 
 #include <future>
 
@@ -11,7 +11,7 @@
 
 using namespace std::chrono_literals;
 
-namespace server_prober_test {
+namespace prober_test {
 
 // Probes a scripted node after one poll of it, which failed unless `poll` is OK.
 Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const std::set<WatchedKey>& keys = {}) {
@@ -125,4 +125,4 @@ TEST(ServerProber, DoesNotWaitForTheVerdict) {
   EXPECT_EQ(probed.get(), absl::OkStatus());
 }
 
-}  // namespace server_prober_test
+}  // namespace prober_test

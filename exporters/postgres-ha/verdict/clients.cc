@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/blocked_clients.h"
+#include "exporters/postgres-ha/verdict/clients.h"
 
 #include <algorithm>
 

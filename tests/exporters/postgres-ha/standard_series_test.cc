@@ -5,11 +5,11 @@
 #include <set>
 
 #include "exporters/postgres-ha/probe/database_sizes.h"
-#include "exporters/postgres-ha/probe/statistics.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
 #include "exporters/postgres-ha/probe/table_statistics.h"
 #include "tests/exporters/postgres-ha/recorded_answers.h"
 
-namespace probe_statistics_test {
+namespace standard_series_test {
 
 using namespace std::chrono_literals;
 using testing::ElementsAre;
@@ -179,4 +179,4 @@ TEST_F(ProbeTables, ALargeDatabaseGetsWhatTheOthersLeave) {
   EXPECT_THAT(std::string(tables_.CheckLimits(start_ + 2min).message()), HasSubstr("database 'large' are left out"));
 }
 
-}  // namespace probe_statistics_test
+}  // namespace standard_series_test

@@ -8,7 +8,7 @@
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/report.h"
 
-namespace blocked_clients_test {
+namespace clients_test {
 
 using testing::Contains;
 using testing::ElementsAre;
@@ -384,4 +384,4 @@ TEST(UnmetObjectives, AreReportedForTheConfigurationCheck) {
                           "objectives.rpo is 0 s, but pg1 has no synchronous standby."));
 }
 
-}  // namespace blocked_clients_test
+}  // namespace clients_test
