@@ -11,7 +11,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent))
 
 from rig import prometheus  # noqa: E402
 from rig.host import loopback  # noqa: E402
-from rig.waiting import WITHOUT_PROXY  # noqa: E402
+from rig.waiting import without_proxy  # noqa: E402
 
 
 def written(samples, moments, shift):
@@ -45,7 +45,7 @@ class Prometheus:
     def get(self, path, **parameters):
         query = urllib.parse.urlencode(parameters).encode()
         try:
-            with WITHOUT_PROXY.open(f"{self.url}/api/v1/{path}", query, timeout=60) as answer:
+            with without_proxy().open(f"{self.url}/api/v1/{path}", query, timeout=60) as answer:
                 return json.load(answer)["data"]
         except urllib.error.HTTPError as error:
             raise ValueError(json.load(error).get("error", str(error))) from None

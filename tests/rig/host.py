@@ -1,16 +1,15 @@
 """The process supervisor: a directory, and the services that run in it."""
-import glob
 import os
 import resource
 import shutil
 import signal
 import subprocess
-from contextlib import suppress
 from dataclasses import dataclass
-from typing import Optional, Sequence
+from typing import Any, Optional, Sequence, Union
 
 from lab import lab_tool
 
+from . import processes
 from .waiting import execute
 
 SHUTDOWN_LIMIT_SECONDS = 90  # systemd's default for one service.
@@ -21,7 +20,7 @@ class Service:
     command: Sequence[str]  # It may change between starts.
     stop_signal: signal.Signals
     user: str
-    process: Optional[subprocess.Popen] = None
+    process: Union[subprocess.Popen, processes.Adopted, None] = None
 
 
 class Host:
@@ -33,11 +32,15 @@ class Host:
         self.directory = directory
         self.user = user
         self.services: dict[str, Service] = {}
+        self.environment: Optional[dict[str, str]] = None  # By default, commands get that of the caller.
         os.makedirs(directory, exist_ok=True)
         self._give_away(directory)
 
     def path(self, name: str) -> str:
         return f"{self.directory}/{name}"
+
+    def log_path(self, name: str) -> str:
+        return self.path(name + ".log")
 
     def read(self, name: str) -> str:
         with open(self.path(name), encoding="utf-8", errors="replace") as file:
@@ -62,7 +65,7 @@ class Host:
 
     def run(self, *command: str, user: Optional[str] = None, stdin: str = "") -> str:
         """Runs a command in the directory, and returns its output. It raises if the command fails."""
-        return execute(self._inside(command, user or self.user), stdin)
+        return execute(self._inside(command, user or self.user), stdin, self.environment)
 
     def add_service(self, name: str, command: Sequence[str], stop_signal: signal.Signals = signal.SIGTERM,
                     user: Optional[str] = None) -> None:
@@ -74,9 +77,7 @@ class Host:
 
     def start(self, name: str) -> None:
         service = self.services[name]
-        with open(self.path(name + ".log"), "a", encoding="utf-8") as log:
-            service.process = subprocess.Popen(self._inside(service.command, service.user), stdin=subprocess.DEVNULL,
-                                               stdout=log, stderr=log)
+        service.process = self._spawn(name, self._inside(service.command, service.user), env=self.environment)
 
     def pid(self, name: str) -> Optional[int]:
         """Returns the ID of the service's main process, if it runs."""
@@ -96,7 +97,7 @@ class Host:
         self.send_signal(name, signal.SIGCONT)
         try:
             status = service.process.wait(SHUTDOWN_LIMIT_SECONDS)
-        except subprocess.TimeoutExpired:
+        except (subprocess.TimeoutExpired, TimeoutError):
             self.send_signal(name, signal.SIGKILL)
             status = -signal.SIGKILL
         service.process = None
@@ -126,21 +127,18 @@ class Host:
         for name in reversed(self.services):
             self.stop(name)
 
+    def _spawn(self, name: str, command: Sequence[str], stdin: int = subprocess.DEVNULL, **options: Any) -> subprocess.Popen:
+        with open(self.log_path(name), "a", encoding="utf-8") as log:
+            return subprocess.Popen(command, stdin=stdin, stdout=log, stderr=log, **options)
+
     def _all_processes(self, name: str) -> list[Optional[int]]:
         """A process belongs to the service whose log is its standard error. That also finds those that detached."""
-        found = [self.pid(name)]
         process = self.services[name].process
-        for link in glob.glob("/proc/[0-9]*/fd/2"):
-            pid = int(link.split("/")[2])
-            with suppress(OSError):
-                if os.path.samefile(link, self.path(name + ".log")) and not (process and pid == process.pid):
-                    found.append(pid)
-        return found
+        found = processes.find(lambda pid: os.path.samefile(f"/proc/{pid}/fd/2", self.log_path(name)))
+        return [self.pid(name), *(pid for pid in found if not (process and pid == process.pid))]
 
     def _signal(self, name: str, pids: Sequence[Optional[int]], number: signal.Signals) -> None:
-        for pid in filter(None, pids):
-            with suppress(ProcessLookupError):
-                os.kill(pid, number)
+        processes.send(pids, number)
         process = self.services[name].process
         if process and number == signal.SIGCONT:  # nsenter stops itself when its child is stopped.
             process.send_signal(number)

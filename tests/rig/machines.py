@@ -55,6 +55,37 @@ def link_commands(device: str, address: str) -> str:
     return f"link set lo up\naddress add {address}/16 dev {device}\nlink set {device} up\n{routes}"
 
 
+class Switch:
+    """A bridge with numbered ports, in the network namespace at that path, or else in that of the caller."""
+
+    def __init__(self, namespace: str = "") -> None:
+        self._enter = ["nsenter", "--net=" + namespace] if namespace else []
+
+    def create(self, address: str = "") -> None:
+        """With an address, the switch's own namespace is on the network, too."""
+        self._configure("link add hub address 02:00:00:00:00:01 type bridge\n"
+                        + (link_commands("hub", address) if address else "link set hub up"))
+
+    def plug(self, number: int, pid: int, address: str) -> None:
+        """Gives the network namespace of that process the device eth0."""
+        self._configure(f"link add port{number} type veth peer name eth0 address 02:00:00:00:01:{number:02x} netns {pid}\n"
+                        f"link set port{number} master hub up")
+        execute(["nsenter", f"--target={pid}", "--net", "ip", "-batch", "-"], link_commands("eth0", address))
+
+    def unplug(self, number: int) -> None:
+        self._configure(f"link delete port{number}")
+
+    def disconnect(self, number: int) -> None:
+        """Drops all packets of the machine. It does not see its link go down."""
+        self._configure(f"link set port{number} nomaster")
+
+    def reconnect(self, number: int) -> None:
+        self._configure(f"link set port{number} master hub")
+
+    def _configure(self, commands: str) -> None:
+        execute([*self._enter, "ip", "-batch", "-"], commands + "\n")
+
+
 class Observer(Host):
     """The caller's own machine, where clients, exporters and Prometheus run."""
 
@@ -81,8 +112,7 @@ class Network:
             self._cover(name)
         self.add_name("localhost", "127.0.0.1")
         self.add_name("observer", OBSERVER_ADDRESS)
-        execute(["ip", "-batch", "-"],
-                "link add hub address 02:00:00:00:00:01 type bridge\n" + link_commands("hub", OBSERVER_ADDRESS))
+        Switch().create(OBSERVER_ADDRESS)
 
     def add_name(self, name: str, address: str) -> None:
         """Adds a line to the /etc/hosts of all machines."""
@@ -137,7 +167,6 @@ class Machine(Host):
         super().__init__(name, address, directory, user)
         self.at_boot: list[Callable[[], object]] = []  # These run before the services start.
         self._number = number
-        self._port = f"port{number}"
         self._power: Optional[subprocess.Popen] = None
         self._init = 0
 
@@ -155,10 +184,7 @@ class Machine(Host):
             if not output.readline():
                 raise RuntimeError(f"{self.name} did not boot")
         self._init = child_of(self._power) or 0
-        execute(["ip", "-batch", "-"],
-                f"link add {self._port} type veth peer name eth0 address 02:00:00:00:01:{self._number:02x}"
-                f" netns {self._init}\nlink set {self._port} master hub up\n")
-        self.run("ip", "-batch", "-", user="root", stdin=link_commands("eth0", self.address))
+        Switch().plug(self._number, self._init, self.address)
         for step in self.at_boot:
             step()
         for name in self.services:
@@ -181,17 +207,16 @@ class Machine(Host):
         self.run("ip", "rule", "delete", *selector.split(), "blackhole", user="root")
 
     def disconnect(self) -> None:
-        """Drops all packets of the machine. It does not see its link go down."""
-        execute(["ip", "link", "set", self._port, "nomaster"])
+        Switch().disconnect(self._number)
 
     def reconnect(self) -> None:
-        execute(["ip", "link", "set", self._port, "master", "hub"])
+        Switch().reconnect(self._number)
 
     def lose_power(self) -> None:
         """The link goes first, so that peers do not even receive a reset."""
         if self._power is None:
             return
-        execute(["ip", "link", "delete", self._port])
+        Switch().unplug(self._number)
         os.kill(self._init, signal.SIGKILL)
         for service in self.services.values():
             if service.process:

@@ -1,42 +1,49 @@
 """Commands, HTTP requests and waits, each with a deadline."""
+import functools
 import json
 import subprocess
 import threading
 import time
-import urllib.request
 from contextlib import suppress
-from typing import Any, Callable, Optional, Sequence, TypeVar
+from typing import Any, Callable, Mapping, Optional, Sequence, TypeVar
 
 T = TypeVar("T")
-
-WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def until(what: str, condition: Callable[[], Optional[T]], seconds: float = 180, pause: float = 0.5) -> T:
     """Returns the first true result. An exception counts as "not yet", and the last one is reported."""
     deadline = time.monotonic() + seconds
     error = ""
-    while time.monotonic() < deadline:
+    while True:
         try:
             if result := condition():
                 return result
         except Exception as caught:
             error = f" ({' '.join(str(caught).split())})"
+        if time.monotonic() >= deadline:
+            raise TimeoutError(f"not within the deadline of {seconds:.0f} s: {what}{error}")
         time.sleep(pause)
-    raise TimeoutError(f"not within {seconds:.0f} s: {what}{error}")
 
 
-def execute(command: Sequence[str], stdin: str = "") -> str:
-    done = subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=300)
+def execute(command: Sequence[str], stdin: str = "", environment: Optional[Mapping[str, str]] = None) -> str:
+    done = subprocess.run(command, input=stdin, capture_output=True, text=True, env=environment, timeout=300)
     if done.returncode != 0:
         raise RuntimeError(f"{' '.join(command)}: {done.stderr.strip() or done.stdout.strip()}")
     return done.stdout.strip()
 
 
+@functools.cache
+def without_proxy() -> Any:
+    """Returns an opener of URLs. urllib is imported late, because it takes longer than most commands of tests/lab."""
+    import urllib.request
+    return urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
 def http(url: str, method: str = "GET", body: Any = None, seconds: float = 3) -> str:
     """Returns the response, or raises OSError. A request with a body changes something, and may take a minute."""
-    request = urllib.request.Request(url, None if body is None else json.dumps(body).encode(), method=method)
-    with WITHOUT_PROXY.open(request, timeout=seconds if body is None else 60) as response:
+    from urllib.request import Request
+    request = Request(url, None if body is None else json.dumps(body).encode(), method=method)
+    with without_proxy().open(request, timeout=seconds if body is None else 60) as response:
         return response.read().decode()
 
 
