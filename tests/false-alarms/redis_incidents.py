@@ -255,7 +255,7 @@ def redis_incident_machine_of_many(scene: Scene) -> None:
     machine = scene.machine("host1")
     ports = (7001, 7002, 7003)
     for port in ports:
-        machine.add_service(f"redis-{port}", ["redis-server", "--port", str(port), "--protected-mode", "no", "--save", ""])
+        add_redis(machine, f"port {port}", 'save ""', config_file=False, service=f"redis-{port}")
     deployments = [{"name": f"cache{port}", "servers": [f"{machine.address}:{port}"]} for port in ports]
     scene.watch("redis-sentinel", {"deployments": deployments}, healthy=False)
     until("all are up", lambda: len(scene.prometheus.query("ha_service_up == 1")) == len(ports))

@@ -7,6 +7,7 @@ from typing import Any, Callable, Optional, Sequence
 
 from .certificates import Authority
 from .client import INTERVAL_SECONDS, Client
+from .host import Host
 from .machines import Machine
 from .redis_client import Connection
 from .waiting import until
@@ -53,14 +54,27 @@ def as_dict(reply: Sequence[str]) -> dict[str, str]:
     return dict(zip(reply[::2], reply[1::2]))
 
 
-def add_redis(machine: Machine, *lines: str, program: str = "redis-server", config_file: bool = True) -> None:
-    """Starts the service "redis", or restarts it with these lines."""
+def add_redis(machine: Host, *lines: str, program: str = "redis-server", config_file: bool = True, service: str = "redis") -> None:
+    """Starts a node, or restarts it with these lines."""
     lines = ("protected-mode no", *lines)
     if config_file:
-        arguments = [machine.write("redis.conf", "\n".join(lines) + "\n")]
+        arguments = [machine.write(service + ".conf", "\n".join(lines) + "\n")]
     else:
         arguments = [word.strip('"') for line in lines for word in f"--{line}".split()]
-    machine.add_service("redis", [program, *arguments])
+    machine.add_service(service, [program, *arguments])
+
+
+def add_sentinel(machine: Host, *lines: str, program: str = "redis-server", service: str = "sentinel") -> None:
+    """Starts a Sentinel, or restarts it with these lines."""
+    path = machine.write(service + ".conf", "\n".join(["protected-mode no", *lines]) + "\n")
+    # In a session of its own it is scheduled promptly, as on a real machine. Delays of 100 ms cause split votes.
+    machine.add_service(service, ["setsid", program, path, "--sentinel"])
+
+
+def monitor_lines(name: str, host: str, port: int, quorum: int = 2, **settings: object) -> list[str]:
+    """Returns a Sentinel's lines for one master. The names of `settings` have underscores in place of hyphens."""
+    return [f"sentinel monitor {name} {host} {port} {quorum}",
+            *(f"sentinel {key.replace('_', '-')} {name} {value}" for key, value in settings.items())]
 
 
 def writer(open_connection: Callable[[], Connection], persistent: bool = True, needs_data: bool = True,
@@ -122,19 +136,17 @@ class RedisDeployment:
 
     def add_sentinel(self, machine: Machine, master: Machine, port: int = SENTINEL_PORT, master_host: str = "") -> None:
         """Starts or restarts a Sentinel with the current settings. On another port, the service is "sentinel-PORT"."""
-        lines = ["protected-mode no"]
+        lines = []
         if self.settings.hostnames or master_host[:1].isalpha():
             lines += ["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"]
         if self.settings.hostnames:
             lines.append(f"sentinel announce-ip {machine.name}")
-        lines += [f"sentinel monitor {NAME} {master_host or self.host(master)} {NODE_PORT} {self.settings.quorum}",
-                  f"sentinel down-after-milliseconds {NAME} {1000 * self.settings.down_after_seconds:.0f}",
+        lines += [*monitor_lines(NAME, master_host or self.host(master), NODE_PORT, self.settings.quorum,
+                                 down_after_milliseconds=round(1000 * self.settings.down_after_seconds)),
                   *self._access_lines(machine, port, f"sentinel auth-pass {NAME} {PASSWORD}"),
                   *self.settings.sentinels, *self.settings.by_sentinel.get(machine.name, [])]
         service = "sentinel" if port == SENTINEL_PORT else f"sentinel-{port}"
-        path = machine.write(service + ".conf", "\n".join(lines) + "\n")
-        # In a session of its own it is scheduled promptly, as on a real machine. Delays of 100 ms cause split votes.
-        machine.add_service(service, ["setsid", self.settings.program, path, "--sentinel"])
+        add_sentinel(machine, *lines, program=self.settings.program, service=service)
 
     def master(self) -> Machine:
         host = self._discover()
