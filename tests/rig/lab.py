@@ -15,11 +15,13 @@ import glob
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
-from typing import Any, Callable, Iterator, NoReturn, Optional, Sequence
+from typing import Any, Callable, Iterator, NoReturn, Optional, Self, Sequence
 
 from lab import lab_tool
 
@@ -31,6 +33,8 @@ from .waiting import execute, until
 MACHINES = range(4)  # Machine 0 is the observer.
 # Its standard input is a pidfd, which becomes readable when that process ends. Then it runs its arguments.
 WATCHDOG = "import os, select, sys; select.select([0], [], []); os.execv(sys.argv[1], sys.argv[1:])"
+
+_detached: list[subprocess.Popen] = []  # Python would warn if they were dropped while they run.
 
 
 def wait(what: str, condition: Callable[[], Any], seconds: float = 60) -> Any:
@@ -123,7 +127,8 @@ class Server(Host):
     def detach(self, command: Sequence[str], **options: Any) -> subprocess.Popen:
         """Starts a process of this server that outlives the caller's terminal, and holds none of its descriptors."""
         marked = self.environment | {"LAB_SERVER": self.directory, "TMPDIR": self.directory}
-        return self._spawn("", command, cwd="/", env=marked, start_new_session=True, **options)
+        _detached.append(self._spawn("", command, cwd="/", env=marked, start_new_session=True, **options))
+        return _detached[-1]
 
     def _start_detached(self, name: str) -> None:
         service = self.services[name]
@@ -141,13 +146,35 @@ class Server(Host):
 
 
 class Lab:
-    """The lab in a directory, which need not exist yet. `lab["KEY"]` is the value of LAB_KEY in lab.env."""
+    """The lab in a directory, which need not exist yet. `lab["KEY"]` is the value of LAB_KEY in lab.env.
 
-    def __init__(self, directory: str) -> None:
+    The option KEY=value takes the place of LAB_KEY in the environment.
+    """
+
+    def __init__(self, directory: str, **options: object) -> None:
         self.directory = os.path.realpath(directory)
+        self.files = ""  # A temporary lab has a directory for the files of tests.
+        self._options = os.environ | {"LAB_" + key: str(value) for key, value in options.items()}
         self.values: dict[str, str] = {}
         with suppress(FileNotFoundError, NotADirectoryError), open(self.path("lab.env"), encoding="utf-8") as lines:
             self.values = dict(line.rstrip("\n").split("=", 1) for line in lines)
+
+    @classmethod
+    def temporary(cls, *words: Any, **options: object) -> Self:
+        """Calls `up` with the words in a new directory. The lab ends with a `with` block, or else with this process."""
+        files = tempfile.mkdtemp(prefix="lab-")
+        os.chmod(files, 0o755)
+        lab = cls(files + "/lab", PARENT=os.getpid(), **options)
+        lab.files = files
+        lab.up(*words)
+        return lab
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.down()
+        shutil.rmtree(self.files, ignore_errors=True)
 
     def __getitem__(self, key: str) -> str:
         return self.values["LAB_" + key]
@@ -159,8 +186,8 @@ class Lab:
         return os.path.exists(self.path("lab.env"))
 
     def option(self, key: str, default: str = "") -> str:
-        """Returns LAB_KEY as the lab has published it, or else from the caller's environment."""
-        return self.values.get("LAB_" + key, os.environ.get("LAB_" + key, default))
+        """Returns LAB_KEY as the lab has published it, or else as the caller has given it."""
+        return self.values.get("LAB_" + key, self._options.get("LAB_" + key, default))
 
     @property
     def environment(self) -> dict[str, str]:
@@ -193,6 +220,10 @@ class Lab:
             self.server("watchdog").detach([sys.executable, "-ISc", WATCHDOG, *down], stdin=parent)
             os.close(parent)
 
+    def up(self) -> None:
+        """Starts the lab's servers. This one has none."""
+        self.open()
+
     @contextmanager
     def creating(self) -> Iterator[None]:
         """Opens a new lab. If the block fails, it prints the ends of the logs and removes the lab."""
@@ -212,6 +243,11 @@ class Lab:
             processes.kill_all(lambda: processes_in(self.directory))
             remove_shared_memory(self.path("*/*"))
             execute(["rm", "-rf", self.directory])
+
+    def do(self, program: str, verb: str, *words: str) -> str:
+        """Runs a program of tests/lab on this lab, and returns its output."""
+        command = [f"{ROOT}/tests/lab/{program}", verb, self.directory, *words]
+        return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout.strip()
 
     def publish(self, **values: object) -> None:
         """Adds LAB_KEY=value to lab.env."""
