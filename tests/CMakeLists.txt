@@ -248,7 +248,8 @@ checks(maintenance maintenance COMMAND ${tests}/maintenance/run --seeds 0-19 --b
 set_tests_properties(maintenance PROPERTIES TIMEOUT 2400 PROCESSORS ${all_but_one})
 checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
-checks(service_page servers common/app tests/common/service_page COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
+checks(service_page servers common/app common/pages tests/common/service_page
+  COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(tests_run tests/run tests/lab/retried COMMAND ${tests}/tools/run_test)
 checks(tests_lint tests/lint tests/tools COMMAND ${tests}/tools/lint_test)
 # The lab itself starts four at once, which is no quiet neighbour.

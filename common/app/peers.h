@@ -6,8 +6,8 @@
 #include "common/app/app.h"
 #include "common/endpoint/tls_options.h"
 #include "common/guarded.h"
+#include "common/pages/peer_reports.h"
 #include "common/secret.h"
-#include "common/verdict/peer_reports.h"
 
 // Polls the other exporters of the service in the background, for the page /service. A peer reports only its own
 // services, so exporters that list each other form no loop, and a visitor of the page causes no request.
@@ -17,13 +17,6 @@ struct PeerOptions {
   std::string user;  // User, password and TLS options apply to all peers.
   Secret password;
   TlsOptions tls;
-};
-
-struct PeerState {
-  std::string url;
-  std::shared_ptr<const PeerReports> response = {};  // The last valid one. Null if there was none.
-  double responded_unix_seconds = 0;
-  std::string error = {};  // Why the last poll failed. Empty after a success, and before the first poll.
 };
 
 class Peers {

@@ -6,7 +6,7 @@
 
 #include "common/app/app.h"
 #include "common/app/peers.h"
-#include "common/app/report_page.h"
+#include "common/pages/report_page.h"
 #include "common/guarded.h"
 #include "common/http/server.h"
 #include "common/scrape/probe_set.h"

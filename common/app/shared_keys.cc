@@ -2,9 +2,9 @@
 
 #include <set>
 
-#include "common/app/report_json.h"
+#include "common/forecast/differences.h"
 #include "common/net/net.h"
-#include "common/verdict/differences.h"
+#include "common/pages/report_json.h"
 
 namespace {
 

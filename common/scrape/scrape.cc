@@ -12,7 +12,7 @@
 #include "common/scrape/worker.h"
 #include "common/system/internal_error.h"
 #include "common/text/quantity.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 
 absl::Status Collector::Collect(const Deadline&, Samples&) { return absl::OkStatus(); }
 Next Collector::Look(const Deadline&) {

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/runbooks.h"
+#include "common/pages/runbooks.h"
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
 

@@ -5,9 +5,9 @@
 
 #include <stdexcept>
 
+#include "common/forecast/without.h"
 #include "common/http/client.h"
 #include "common/http/server.h"
-#include "common/verdict/without.h"
 #include "tests/common/scraping.h"
 
 using namespace std::chrono_literals;

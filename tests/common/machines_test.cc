@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/app/report_json.h"
 #include "common/app/shared_keys.h"
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
+#include "common/pages/report_json.h"
 
 namespace machines_test {
 

@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/app/service_page.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/service_page.h"
 #include "tests/common/exporting.h"
 #include "tests/support/peer.h"
 

@@ -1,11 +1,11 @@
 // Tests the JSON report that sentinelctl and peers read.
-#include "common/app/report_json.h"
+#include "common/pages/report_json.h"
 
 #include <gtest/gtest.h>
 
+#include "common/forecast/next_failure.h"
 #include "common/json.h"
 #include "common/text/strings.h"
-#include "common/verdict/next_failure.h"
 #include "tests/support/files.h"
 
 namespace report_json_test {

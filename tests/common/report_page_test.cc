@@ -1,9 +1,9 @@
-#include "common/app/report_page.h"
+#include "common/pages/report_page.h"
 
 #include <gtest/gtest.h>
 
-#include "common/app/forecast_page.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/forecast_page.h"
 
 namespace report_page_test {
 

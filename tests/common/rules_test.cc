@@ -77,7 +77,7 @@ TEST(Rules, CommonKnowsNoExporterAndExportersNotEachOther) {
   });
 }
 
-constexpr std::string_view kNetwork[] = {"common/net/", "common/http/", "common/app/", "common/scrape/"};
+constexpr std::string_view kNetwork[] = {"common/net/", "common/http/", "common/app/", "common/pages/", "common/scrape/"};
 
 // The rooms of common/. Its top, text/, system/ and endpoint/ are the ground, which all rooms may include.
 TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
@@ -87,10 +87,12 @@ TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
       {"net", {}},
       {"config", {"net", "http"}},
       {"verdict", {}},
+      {"forecast", {"verdict"}},
       {"http", {"net"}},
       {"dns", {"net"}},
-      {"scrape", {"verdict", "net"}},
-      {"app", {"scrape", "verdict", "config", "http", "net"}}};
+      {"scrape", {"forecast", "verdict", "net"}},
+      {"pages", {"scrape", "forecast", "verdict", "http", "net"}},
+      {"app", {"pages", "scrape", "forecast", "verdict", "config", "http", "net"}}};
   auto room_of = [](const std::string& path) {
     std::size_t begin = sizeof "common", end = path.find('/', begin);
     const std::string folder = end == path.npos ? "" : path.substr(begin, end - begin);
@@ -190,7 +192,7 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
       {"civetweb", {"common/http/server."}},
       {"curl/", {"common/http/client.", "common/http/curl", "common/http/stream."}},
       {"crypt.h", {"common/app/web_guard."}},
-      {"cmark-gfm", {"common/app/runbook_page."}},
+      {"cmark-gfm", {"common/pages/runbook_page."}},
       {"rapidjson/", {"common/json.", "common/text/json_writer."}},
       {"yaml-cpp/", {"common/config/document."}},
       {"prometheus/", {"common/app/self."}},

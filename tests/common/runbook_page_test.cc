@@ -1,12 +1,12 @@
-#include "common/app/runbook_page.h"
+#include "common/pages/runbook_page.h"
 
 #include <set>
 
 #include <gtest/gtest.h>
 
-#include "common/app/html.h"
-#include "common/app/page_script.h"
-#include "common/app/runbooks.h"
+#include "common/pages/html.h"
+#include "common/pages/page_script.h"
+#include "common/pages/runbooks.h"
 #include "common/sha256.h"
 #include "common/text/base64.h"
 

@@ -3,8 +3,8 @@
 
 #include <cstdlib>
 
-#include "common/app/service_page.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/service_page.h"
 #include "tests/support/files.h"
 
 namespace service_map_test {

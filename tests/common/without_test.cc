@@ -1,11 +1,11 @@
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <random>
 
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 #include "tests/common/scraping.h"
 #include "tests/common/seconds.h"
 

@@ -9,13 +9,13 @@
 #include <string>
 #include <type_traits>
 
-#include "common/app/forecast_page.h"
-#include "common/app/report_json.h"
-#include "common/app/service_page.h"
 #include "common/config/config.h"
+#include "common/forecast/next_failure.h"
 #include "common/log.h"
+#include "common/pages/forecast_page.h"
+#include "common/pages/report_json.h"
+#include "common/pages/service_page.h"
 #include "common/system/internal_error.h"
-#include "common/verdict/next_failure.h"
 #include "tests/support/times.h"
 
 class Changes {

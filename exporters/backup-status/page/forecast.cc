@@ -1,4 +1,4 @@
-#include "common/verdict/checklist.h"
+#include "common/forecast/checklist.h"
 #include "exporters/backup-status/page/page.h"
 
 std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now) {

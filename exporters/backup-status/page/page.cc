@@ -2,8 +2,8 @@
 
 #include <set>
 
+#include "common/forecast/without.h"
 #include "common/log.h"
-#include "common/verdict/without.h"
 
 namespace {
 

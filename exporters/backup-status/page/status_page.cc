@@ -4,8 +4,8 @@
 #include <map>
 #include <tuple>
 
-#include "common/verdict/next_failure.h"
-#include "common/verdict/without.h"
+#include "common/forecast/next_failure.h"
+#include "common/forecast/without.h"
 #include "common/verdict/words.h"
 
 namespace {

@@ -6,7 +6,7 @@
 #include <unordered_set>
 
 #include "common/endpoint/host_port.h"
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/backup-status/listed_file.h"
 
 namespace {

@@ -6,7 +6,7 @@
 
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
 #include "exporters/pihole/page/page.h"
 

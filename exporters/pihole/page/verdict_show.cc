@@ -1,6 +1,6 @@
 // How the verdict on the Pi-holes shows itself.
 #include "common/metric_table.h"
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {

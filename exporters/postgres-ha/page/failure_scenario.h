@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
 
 using MemberList = std::vector<const MemberSnapshot*>;

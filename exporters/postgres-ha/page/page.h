@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
+#include "common/forecast/differences.h"
 #include "common/metric.h"
-#include "common/verdict/differences.h"
 #include "common/verdict/report.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 

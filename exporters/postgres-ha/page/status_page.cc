@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "common/endpoint/host_port.h"
+#include "common/forecast/next_failure.h"
 #include "common/verdict/failed_machines.h"
-#include "common/verdict/next_failure.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/promotion.h"

@@ -1,6 +1,6 @@
 // How the verdict on a data set shows itself on the page.
 #include "common/verdict/failed_machines.h"
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/page/show_objectives.h"
 #include "exporters/postgres-ha/page/show_parts.h"

@@ -1,7 +1,7 @@
 #pragma once
 #include <functional>
 
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
 
 // Questions about the next leader that the diagnosis, the status page and the forecasts share.

@@ -2,8 +2,8 @@
 #include <optional>
 #include <string>
 
-#include "common/verdict/checklist.h"
-#include "common/verdict/differences.h"
+#include "common/forecast/checklist.h"
+#include "common/forecast/differences.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 
 // One failure that a forecast examines, with the questions that several preconditions share.

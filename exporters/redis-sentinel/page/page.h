@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
 
 // Renders a snapshot of the deployment as metrics, as one status report for each master, and as events for the log.

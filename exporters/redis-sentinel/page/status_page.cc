@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "common/endpoint/host_port.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"

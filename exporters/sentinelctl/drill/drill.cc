@@ -12,8 +12,8 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/report_parts.h"
 #include "common/json.h"
+#include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"

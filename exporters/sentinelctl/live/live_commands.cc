@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <map>
 
-#include "common/app/report_json.h"
 #include "common/config/config.h"
+#include "common/pages/report_json.h"
 #include "common/system/errors.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "common/verdict/peer_reports.h"
+#include "common/pages/peer_reports.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 
 namespace sentinelctl {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/html.h"
+#include "common/pages/html.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 

@@ -6,7 +6,7 @@
 #include <concepts>
 #include <limits>
 
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 
 namespace sentinelctl {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/reports/incident.h"

@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/html.h"
-#include "common/app/report_parts.h"
+#include "common/pages/html.h"
+#include "common/pages/report_parts.h"
 
 namespace sentinelctl {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
 
 namespace sentinelctl {

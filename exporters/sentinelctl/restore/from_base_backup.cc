@@ -3,7 +3,7 @@
 #include <array>
 #include <ctime>
 
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 #include "common/system/errors.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"

@@ -7,7 +7,7 @@
 #include <ctime>
 
 #include "absl/strings/str_format.h"
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 #include "common/system/errors.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"

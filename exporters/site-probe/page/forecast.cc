@@ -1,7 +1,7 @@
 // Predicts the impact of losing a site, or one of its machines. Each forecast is a list of verified preconditions.
 #include <algorithm>
 
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 #include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/page/page.h"

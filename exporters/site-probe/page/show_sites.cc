@@ -1,5 +1,5 @@
+#include "common/forecast/without.h"
 #include "common/metric_table.h"
-#include "common/verdict/without.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/page/page.h"
 

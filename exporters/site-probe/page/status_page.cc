@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {

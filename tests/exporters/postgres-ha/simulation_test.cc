@@ -13,7 +13,7 @@
 #include <queue>
 #include <set>
 
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/promotion.h"

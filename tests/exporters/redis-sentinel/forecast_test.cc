@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/verdict/differences.h"
+#include "common/forecast/differences.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "tests/exporters/redis-sentinel/deployed.h"
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/verdict/next_failure.h"
-#include "common/verdict/peer_reports.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/peer_reports.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/snapshot.h"
 

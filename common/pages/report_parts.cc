@@ -1,4 +1,4 @@
-#include "common/app/report_parts.h"
+#include "common/pages/report_parts.h"
 
 #include <algorithm>
 #include <ctime>
@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/html.h"
+#include "common/pages/html.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 

@@ -1,4 +1,4 @@
-#include "common/app/report_json.h"
+#include "common/pages/report_json.h"
 
 #include <unistd.h>
 

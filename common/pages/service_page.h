@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "common/app/peers.h"
-#include "common/app/report_page.h"
+#include "common/pages/peer_reports.h"
+#include "common/pages/report_page.h"
 
 // Renders /service: the reports of this exporter (`own`) and its peers, worst first, and the combined impact of losing
 // a machine, a site or a part. The page needs neither Grafana nor Prometheus, so it remains when those are down.

@@ -3,8 +3,8 @@
 #include <set>
 #include <tuple>
 
-#include "common/app/report_parts.h"
-#include "common/app/service_page.h"
+#include "common/pages/report_parts.h"
+#include "common/pages/service_page.h"
 #include "common/text/quantity.h"
 #include "common/verdict/words.h"
 

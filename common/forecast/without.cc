@@ -1,4 +1,4 @@
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 
 #include <map>
 

@@ -1,6 +1,6 @@
-#include "common/app/html.h"
+#include "common/pages/html.h"
 
-#include "common/app/page_script.h"
+#include "common/pages/page_script.h"
 #include "common/sha256.h"
 #include "common/text/base64.h"
 

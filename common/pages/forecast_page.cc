@@ -1,11 +1,11 @@
-#include "common/app/forecast_page.h"
+#include "common/pages/forecast_page.h"
 
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/html.h"
-#include "common/app/report_parts.h"
+#include "common/pages/html.h"
+#include "common/pages/report_parts.h"
 #include "common/verdict/words.h"
 
 namespace {

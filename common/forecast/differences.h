@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/forecast/checklist.h"
 #include "common/metric.h"
-#include "common/verdict/checklist.h"
 
 // Compares a server with one that may have to replace it. A list of known problems always misses the next one, so every
 // difference counts unless a rule says that it is harmless, or the user has accepted it.

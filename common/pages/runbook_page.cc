@@ -1,4 +1,4 @@
-#include "common/app/runbook_page.h"
+#include "common/pages/runbook_page.h"
 
 #include <cmark-gfm-core-extensions.h>
 #include <cmark-gfm.h>
@@ -9,8 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "common/app/html.h"
-#include "common/app/runbooks.h"
+#include "common/pages/html.h"
+#include "common/pages/runbooks.h"
 
 namespace {
 

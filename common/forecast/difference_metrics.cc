@@ -1,5 +1,5 @@
 // The part of differences.h that only an exporter with this metric links.
-#include "common/verdict/differences.h"
+#include "common/forecast/differences.h"
 
 namespace {
 

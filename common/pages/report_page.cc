@@ -1,4 +1,4 @@
-#include "common/app/report_page.h"
+#include "common/pages/report_page.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,11 +6,11 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/forecast_page.h"
-#include "common/app/html.h"
-#include "common/app/report_parts.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/forecast_page.h"
+#include "common/pages/html.h"
+#include "common/pages/report_parts.h"
 #include "common/text/quantity.h"
-#include "common/verdict/next_failure.h"
 #include "common/verdict/words.h"
 
 namespace {

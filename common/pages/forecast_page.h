@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "common/app/report_page.h"
+#include "common/pages/report_page.h"
 
 // The table of forecasts on the status page, worst first. It is collapsed because it rarely changes.
 std::string ForecastsHtml(const Report& report, const Now& now);

@@ -1,4 +1,4 @@
-#include "common/verdict/peer_reports.h"
+#include "common/pages/peer_reports.h"
 
 #include <algorithm>
 
@@ -12,10 +12,10 @@ namespace {
 constexpr std::size_t kMaxJsonValues = 300'000;
 constexpr std::size_t kMaxReports = 2'000;
 constexpr std::size_t kMaxEntries = 50'000;  // Rows, forecasts, preconditions and addresses together.
-constexpr std::size_t kMaxTextBytes = 4096;
+constexpr std::size_t kMaxPeerTextBytes = 4096;
 constexpr std::size_t kMaxNameBytes = 255;
 
-std::string TextOf(JsonView value) { return OneLine(Abbreviate(value.String().value_or(""), kMaxTextBytes)); }
+std::string TextOf(JsonView value) { return OneLine(Abbreviate(value.String().value_or(""), kMaxPeerTextBytes)); }
 std::string NameIn(JsonView value) { return OneLine(Abbreviate(value.String().value_or(""), kMaxNameBytes)); }
 
 // An upper bound that needs no parsing: each nested value follows a comma or an opening bracket.

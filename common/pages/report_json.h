@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "common/app/report_page.h"
+#include "common/pages/peer_reports.h"
+#include "common/pages/report_page.h"
 #include "common/text/json_writer.h"
-#include "common/verdict/peer_reports.h"
 
 // Renders the status page as JSON, for sentinelctl and for the /service page of other exporters.
 //   {"program": "pihole-exporter", "version": ..., "id": of its process, "host": its machine, "time": Unix seconds,
@@ -15,7 +15,7 @@
 //                            "switchover", "assumptions": [text], "successors": [{"name", "took_over"}],
 //                            "preconditions": [{"name", "state", "evidence", "age_seconds", "remedy"}]}]}],
 //    "machines": {"pg1": ["10.0.0.1"]}}
-// Unknown values are absent. common/verdict/peer_reports.h reads it.
+// Unknown values are absent. common/pages/peer_reports.h reads it.
 std::string ReportJson(const std::vector<Report>& reports, const ExporterState& exporter, const Now& now);
 
 // For "/report?brief". The checklists are most of the document, and the page of a peer does not show them.

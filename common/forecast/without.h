@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "common/endpoint/machines.h"
+#include "common/forecast/checklist.h"
 #include "common/metric.h"
-#include "common/verdict/checklist.h"
 #include "common/verdict/service.h"
 
 // Forecasts: the impact of a failure that would happen now. A verdict lists the parts of its service, and fills in a

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -7,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "common/verdict/report.h"
 
-// The status page of another exporter, as /report transmits it (common/app/report_json.h).
+// The status page of another exporter, as /report transmits it (common/pages/report_json.h).
 
 // The addresses of machines that forecasts mention by name. Another host may be unable to resolve those names.
 using Machines = std::map<std::string, std::vector<std::string>>;
@@ -20,6 +21,14 @@ struct PeerReports {
 // Parses untrusted bytes. Returns DataLoss if they are no report, or one with too many entries. It removes control
 // characters, which a terminal would obey, and reads an unknown grade or impact as kUnknown.
 absl::StatusOr<PeerReports> ReadReportJson(std::string_view text);
+
+// What this exporter knows of one peer.
+struct PeerState {
+  std::string url;
+  std::shared_ptr<const PeerReports> response = {};  // The last valid one. Null if there was none.
+  double responded_unix_seconds = 0;
+  std::string error = {};  // Why the last poll failed. Empty after a success, and before the first poll.
+};
 
 // The inverse of AfterName(), and a value for Forecast::by with static lifetime.
 After AfterNamed(std::string_view name);

@@ -1,5 +1,5 @@
 // The part of without.h that every exporter links, including one whose service has no failovers.
-#include "common/verdict/without.h"
+#include "common/forecast/without.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "common/app/service_page.h"
+#include "common/pages/service_page.h"
 
 #include <algorithm>
 #include <map>
@@ -7,12 +7,12 @@
 
 #include "absl/strings/str_format.h"
 
-#include "common/app/html.h"
-#include "common/app/report_json.h"
-#include "common/app/report_parts.h"
-#include "common/app/runbooks.h"
+#include "common/forecast/next_failure.h"
+#include "common/pages/html.h"
+#include "common/pages/report_json.h"
+#include "common/pages/report_parts.h"
+#include "common/pages/runbooks.h"
 #include "common/text/quantity.h"
-#include "common/verdict/next_failure.h"
 #include "common/verdict/words.h"
 
 namespace {

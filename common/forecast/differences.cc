@@ -1,4 +1,4 @@
-#include "common/verdict/differences.h"
+#include "common/forecast/differences.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "common/verdict/checklist.h"
+#include "common/forecast/checklist.h"
 
 #include <algorithm>
 

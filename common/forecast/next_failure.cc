@@ -1,4 +1,4 @@
-#include "common/verdict/next_failure.h"
+#include "common/forecast/next_failure.h"
 
 #include <algorithm>
 
