@@ -342,6 +342,9 @@ groups:
               pihole_route_dns_up and time() - timestamp(pihole_route_dns_up) < 90,
               "scope", "$1", "route", "(.+)"
             )
+            unless on (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="dns_route",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            )
             and on (namespace, env, environment, team)
               max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90)
           )

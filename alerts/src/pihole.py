@@ -275,6 +275,7 @@ RULES: list[Rule] = [
             )
             or max by (service, scope) (ha_look_interval_seconds{service="dns_route"})
             unless on (scope) label_replace(fresh(pihole_route_dns_up), "scope", "$1", "route", "(.+)")
+            unless on (service, scope) fresh(ha_service_up{service="dns_route"})
             and on () pihole:dns_up:fresh""",
         summary="""
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
