@@ -20,6 +20,7 @@ NORMAL_INTERVAL = "15s"  # Of rules that no P0 needs, unless their file is evalu
 SLOW_INTERVAL = "1m"  # Of warnings that wait for five minutes or more.
 # The shared series that month.yml and global/sentinel.yml read.
 READ_BY_OTHER_FILES = {"ha_service_up", "ha_active", "ha_unavailable_seconds_total", "ha_failovers_total"}
+TEMPLATE_LABEL = re.compile(r'([lL]abels\.|[lL]abel ")(\w+)')
 TEMPLATE_QUERY = re.compile(r'printf "([^"]*)"((?: (?:\$labels|\.Labels)\.\w+)*) \| query|\bquery "([^"]*)"')
 
 
@@ -61,7 +62,7 @@ class Compiler:
             settings.keep_labels, settings.selector, settings.node_selector,
             tuple(one for one in settings.selector if one.label in settings.keep_labels), settings.jobs, file.prefix,
             {one.name: settings.thresholds.get(one.name, one.value) for one in rules if isinstance(one, Threshold)},
-            {one.name: one for one in rules if isinstance(one, Named)})
+            {one.name: one for one in rules if isinstance(one, Named)}, settings.renamed_labels)
 
     def compile(self, rule: Rule) -> Compiled:
         try:
@@ -143,7 +144,9 @@ class Compiler:
             query = re.sub("'\0.*?\0'|\0.*?\0", "%q", query.replace("%", "%%"))
             return " ".join([f'printf "{query}"', *arguments, "| query"])
 
-        return TEMPLATE_QUERY.sub(restricted, " ".join(text.split()).replace(ON_SITE, ON_NAMED_SITE))
+        text = " ".join(text.split()).replace(ON_SITE, ON_NAMED_SITE)
+        text = TEMPLATE_LABEL.sub(lambda found: found[1] + self.settings.renamed_labels.get(found[2], found[2]), text)
+        return TEMPLATE_QUERY.sub(restricted, text)
 
 
 def _check_depth(rules: list[Compiled]) -> None:

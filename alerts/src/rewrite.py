@@ -3,6 +3,7 @@
 - Each selector gets the user's matchers.
 - Each aggregation and each `on (...)` gets the kept labels, so that no rule mixes two environments.
 - The side of a join that must be unique is aggregated, unless it provably is unique.
+- A label of the exporters that the targets have, too, gets the name that Prometheus gives it: exported_LABEL.
 
 Expressions may use the following beyond PromQL:
 
@@ -12,7 +13,7 @@ Expressions may use the following beyond PromQL:
     DEFINITION{MATCHERS}        the expression of that name
     job="postgres-ha"           the name that the settings give to that job; job=~"JOBS" for all five
     on (ANY_ENVIRONMENT, ...)   a join or aggregation across environments
-    KEPT                        all kept labels, in a list of labels or in a matcher
+    KEPT                        all kept labels, in a list of labels, in a matcher, or in quotes for label_join
 """
 from __future__ import annotations
 
@@ -105,6 +106,7 @@ class Rewriter:
     prefix: str = ""
     thresholds: dict[str, float] = field(default_factory=dict)
     named: dict[str, Named] = field(default_factory=dict)
+    renamed_labels: dict[str, str] = field(default_factory=dict)
     _shapes: dict[str, Shape] = field(default_factory=dict, init=False)
 
     def rewrite(self, expression: str) -> Node:
@@ -135,14 +137,17 @@ class Rewriter:
         return node.arguments[0] if is_constant and isinstance(node, Call) else node
 
     def select(self, node: Node, only_time_is_read: bool = False) -> Node:
-        """Adds the user's matchers, and replaces KEPT."""
+        """Adds the user's matchers, and replaces KEPT and the labels that Prometheus renames."""
         is_timestamp = isinstance(node, Call) and node.function == "timestamp"
         node = _map_children(node, lambda child: self.select(child, is_timestamp))
         if isinstance(node, (Aggregation, Binary)):
             # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
             replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint", "exported_endpoint")}
-            labels = tuple(one for label in node.labels for one in replaced.get(label, (label,)))
-            return replace(node, labels=labels)
+            labels = tuple(one for label in node.labels for one in replaced.get(label, (self._renamed(label),)))
+            node = replace(node, labels=labels)
+            return replace(node, copied=tuple(map(self._renamed, node.copied))) if isinstance(node, Binary) else node
+        if isinstance(node, Call) and node.function in ("label_replace", "label_join"):
+            return self._with_resolved_labels(node)
         if not isinstance(node, Selector) or node.name in SAME_EVERYWHERE:
             return node
         matchers = [one for matcher in node.matchers for one in self._resolved(matcher)]
@@ -156,6 +161,21 @@ class Rewriter:
             matchers.append(Matcher("exported_service", "=", '""'))
         return replace(node, matchers=tuple(dict.fromkeys(matchers)))
 
+    def _renamed(self, label: str) -> str:
+        """If the exporters' label is exported_LABEL, only a further clash would give exported_exported_LABEL."""
+        is_displaced = label in self.renamed_labels.values()
+        return f"exported_{label}" if is_displaced else self.renamed_labels.get(label, label)
+
+    def _with_resolved_labels(self, call: Call) -> Call:
+        def resolved(argument: Node) -> list[Node]:
+            label = one_line(argument)[1:-1]
+            return [Literal(f'"{one}"') for one in (self.kept_labels if label == KEPT else [self._renamed(label)])]
+
+        series, written, text, *rest = call.arguments
+        sources, pattern = (rest, []) if call.function == "label_join" else (rest[:1], rest[1:])
+        read = [label for source in sources for label in resolved(source)]
+        return replace(call, arguments=(series, *resolved(written), text, *read, *pattern))
+
     def _resolved(self, matcher: Matcher) -> list[Matcher]:
         if matcher.label == KEPT:
             return [matcher._replace(label=label) for label in self.kept_labels]
@@ -164,7 +184,7 @@ class Rewriter:
             return [matcher._replace(value=json.dumps("|".join(names), ensure_ascii=False))]
         if matcher.label == "job" and matcher.value[1:-1] in self.jobs:
             return [matcher._replace(value=json.dumps(self.jobs[matcher.value[1:-1]], ensure_ascii=False))]
-        return [matcher]
+        return [matcher._replace(label=self._renamed(matcher.label))]
 
     def _separate(self, node: Node) -> tuple[Node, Shape]:
         """Keeps environments apart and makes joins unique."""

@@ -26,6 +26,17 @@ NOT_KEPT = {"instance", "job", "pod", "site", "replica", "prometheus_replica", "
 TARGET_LABELS = {"job", "instance", "site"}  # The rules use them, but no exporter sets them.
 # PromQL reads the first two as numbers. The dashboards already have variables with the other names.
 RESERVED_NAMES = {"inf", "nan", "datasource", "runbooks"}
+# The labels of the rules that targets must not have. Settings that were once accepted stay valid, so these lists never grow:
+# the rules give way if a target has any other of their labels.
+RESERVED_BY_ALL = """KEPT ANY_ENVIRONMENT alertname answers cause component flavor fstype holder host instance is job kind mountpoint
+    others revision scope service site standby type version who"""
+RESERVED_BY = {
+    "postgres-ha": """after application by collector endpoint from gone haproxy member pg_cluster port proxy role route server
+        server_version session slot state system_identifier target target_site to""",
+    "redis-sentinel": "after by deployment error event from gone key master_name node reason run_id sentinel to",
+    "pihole": "enabled pihole reason reference settings state status",
+    "backup-status": "backup drill place state target_site",
+    "site-probe": "address anchor check dependency master_name node peer pg_cluster reason record resolver role state target_site"}
 KUBERNETES_NAME = r"[a-zA-Z0-9]([\w.-]{0,61}[a-zA-Z0-9])?"
 # What no message repeats: the user and password of a URL, a query, and whatever follows "password=" or "Bearer".
 CREDENTIALS = (r"(?<=://)[^\s:/]*:.*(?=@)|(?<=://)[^\s/]+(?=@)", r"(?<=')[\w.@-]*:(?!//).*(?=@)", r"(?<=\?)[^\s']*=[^\s']*",
@@ -53,6 +64,8 @@ class Settings:
     name_prefix: str = "sentinel-"
     namespace: str = ""
     object_labels: dict[str, str] = field(default_factory=dict)
+    # The labels that both the targets and the exporters have, each with the name that Prometheus gives to the exporters' one.
+    renamed_labels: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -61,6 +74,10 @@ class Known:
     alerts: Collection[str]
     thresholds: Mapping[str, float]  # With the largest value of each.
     labels: Mapping[str, Collection[str]]  # Those that the rules use themselves, for each exporter.
+
+    def reserved(self, exporters: Collection[str] = EXPORTERS) -> set[str]:
+        return {label for exporter in exporters for label in self.labels[exporter]
+                if label.removeprefix("exported_") in f"{RESERVED_BY_ALL} {RESERVED_BY[exporter]}".split()}
 
 
 @dataclass(frozen=True)
@@ -147,7 +164,7 @@ def _selector(value: _Value) -> tuple[Matcher, ...]:
 
 def _check_selector(value: _Value, settings: Settings, known: Known) -> None:
     """A matcher on one of the exporters' own labels must accept the series that lack this label."""
-    own = {label for exporter in settings.exporters for label in known.labels[exporter]} - TARGET_LABELS
+    own = known.reserved(settings.exporters) - TARGET_LABELS
     for matcher in settings.selector:
         if matcher.label in own and not accepts(matcher, ""):
             value.fail(f"{matcher.label}: the exporters use this label themselves, so the rules would miss their series; "
@@ -181,8 +198,7 @@ def _check_regular_expression(value: _Value, pattern: str) -> None:
 
 
 def _can_be_kept(label: str, known: Known) -> bool:
-    is_used = any(label in labels for labels in known.labels.values())
-    return label not in NOT_KEPT and not is_used and label.lower() not in RESERVED_NAMES
+    return label not in NOT_KEPT | known.reserved() and label.lower() not in RESERVED_NAMES
 
 
 def _kept_label(value: _Value, known: Known) -> str:
@@ -190,6 +206,19 @@ def _kept_label(value: _Value, known: Known) -> str:
     if not _can_be_kept(label, known):
         value.fail(f"{label!r} cannot be kept: the rules use that label, or it differs between exporters of one service")
     return label
+
+
+def _renamed_labels(entries: Mapping[str, _Value], settings: Settings, known: Known) -> dict[str, str]:
+    """Warns of each, because the settings do not say whether the scrape job honours the exporters' labels."""
+    keys = (dict.fromkeys(settings.target_labels, "target_labels") | {one.label: "selector" for one in settings.selector}
+            | dict.fromkeys(settings.keep_labels, "keep_labels"))
+    shared = {label for exporter in settings.exporters for label in known.labels[exporter]} - known.reserved(settings.exporters)
+    renamed = {label: f"exported_{label}" for label in keys if label in shared}
+    for label, name in renamed.items():
+        print(entries[keys[label]].message(
+            f"warning: the exporters have the label {label}, too, so the rules and dashboards read theirs as {name}. With "
+            "honor_labels: true they miss the series that have it; alerts/METHOD.md lists what those add"), file=sys.stderr)
+    return renamed
 
 
 def _threshold(value: _Value, most: float) -> float:
@@ -344,4 +373,5 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
         _check_selector(entries["selector"], settings, known)
     # Otherwise the rules for two values of a label would record the same series in a store that has both.
     selected = [one.label for one in settings.selector if one.operator == "=" and _can_be_kept(one.label, known)]
-    return replace(settings, keep_labels=tuple(dict.fromkeys([*settings.keep_labels, *selected])))
+    return replace(settings, keep_labels=tuple(dict.fromkeys([*settings.keep_labels, *selected])),
+                   renamed_labels=_renamed_labels(entries, settings, known))

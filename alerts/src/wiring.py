@@ -29,7 +29,8 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
     page = f"receiver: {json.dumps(settings.receivers['page'], ensure_ascii=False)}"
     ticket = settings.receivers.get("ticket")
     ticket_line = f"  receiver: {json.dumps(ticket, ensure_ascii=False)}\n" if ticket else ""
-    by_machine = group_by("priority", "failed_machine")
+    failed_machine = settings.renamed_labels.get("failed_machine", "failed_machine")
+    by_machine = group_by("priority", failed_machine)
     return f"""\
 - matchers:
     - 'component=~"{one_of("component")}"'
@@ -51,7 +52,7 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
       group_interval: 10s
       repeat_interval: 4h
       routes:
-        - matchers: ['failed_machine!=""']
+        - matchers: ['{failed_machine}!=""']
           {by_machine}
     # These wait for a minute, so that a P0 with the same cause can hold them back.
     - matchers: ['priority="P1"']
@@ -59,11 +60,11 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
       group_interval: 1m
       repeat_interval: 4h
       routes:
-        - matchers: ['failed_machine!=""']
+        - matchers: ['{failed_machine}!=""']
           {by_machine}
         - matchers: ['alertname=~".+NoExporter"']
           {group_by("priority")}
           repeat_interval: 1d
-    - matchers: ['failed_machine!=""']
+    - matchers: ['{failed_machine}!=""']
       {by_machine}
 """

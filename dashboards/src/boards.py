@@ -21,19 +21,26 @@ def _adapted(value: Any, rewriter: Rewriter) -> Any:
     return {key: one_line(rewriter.rewrite(item)) if key == "expr" else _adapted(item, rewriter) for key, item in value.items()}
 
 
-def _name_environments(panel: Json, kept_labels: tuple[str, ...]) -> None:
+def _name_environments(panel: Json) -> None:
     """Adds the name of the environment to the rows or legends of a panel.
 
     The joined label has a separator even without an environment, so that no such row merges with that of an environment.
     """
-    labels = ", ".join(f'"{label}"' for label in (*kept_labels, ENVIRONMENT))
     for target in panel["targets"]:
         name = "$1"
         if "legendFormat" in target:
             name = " ($1)"
             target["legendFormat"] += f"{{{{{ENVIRONMENT}}}}}"
-        joined = f'label_join({target["expr"]}, "environment_key", " ", {labels})'
+        joined = f'label_join({target["expr"]}, "environment_key", " ", "KEPT", "{ENVIRONMENT}")'
         target["expr"] = f'label_replace({joined}, "{ENVIRONMENT}", "{name}", "environment_key", " *([^ ].*?) *")'
+
+
+def _with_renamed_fields(transformations: list[Json], renamed_labels: dict[str, str]) -> Any:
+    """The columns of a table are chosen by the names of labels."""
+    text = json.dumps(transformations)
+    for label, name in renamed_labels.items():
+        text = text.replace(f'"{label}"', f'"{name}"')
+    return json.loads(text)
 
 
 def _environment_variable(label: str, rewriter: Rewriter) -> Json:
@@ -46,7 +53,8 @@ def _finished(board: Json, settings: Settings) -> Json:
     chosen = tuple(Matcher(label, "=~", f'"${label}"') for label in settings.keep_labels)
     every_environment = Rewriter(settings.keep_labels, settings.selector, jobs=settings.jobs)
     recorded = tuple(one for one in settings.selector if one.label in settings.keep_labels)
-    rewriter = Rewriter(settings.keep_labels, settings.selector + chosen, settings.node_selector, recorded + chosen, settings.jobs)
+    rewriter = Rewriter(settings.keep_labels, settings.selector + chosen, settings.node_selector, recorded + chosen, settings.jobs,
+                        renamed_labels=settings.renamed_labels)
     services = one_line(rewriter.restrict('ha_look_interval_seconds{service=~"postgres|redis"}'))
     source, *others = board["templating"]["list"]
     board["templating"]["list"] = [
@@ -56,7 +64,9 @@ def _finished(board: Json, settings: Settings) -> Json:
         board["templating"]["list"].append(constant("alerts", "|".join(sorted(known().alerts))))
     for panel in board["panels"]:
         if panel["type"] not in ("row", "stat"):  # A tile shows the worst of all environments.
-            _name_environments(panel, settings.keep_labels)
+            _name_environments(panel)
+        if "transformations" in panel:
+            panel["transformations"] = _with_renamed_fields(panel["transformations"], settings.renamed_labels)
     for annotation in board["annotations"]["list"]:
         annotation["tagKeys"] = ",".join((annotation["tagKeys"], *settings.keep_labels))
     # Links between the dashboards keep the chosen environment.

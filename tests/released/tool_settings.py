@@ -5,6 +5,8 @@ import subprocess
 
 import yaml
 
+import target_labels
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
@@ -22,6 +24,7 @@ def rules_faults(folder):
     for path in folder.glob("*.yml"):
         if (ran := sentinel_rules("check", "--settings", path)).returncode:
             yield f"{path.name} is refused: {ran.stderr.strip()}"
+    yield from target_labels.faults(folder / "refused-labels.json")
 
 
 def lost_values(released, today, path):
