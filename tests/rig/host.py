@@ -32,6 +32,7 @@ class Host:
         self.directory = directory
         self.user = user
         self.services: dict[str, Service] = {}
+        self.ports: dict[int, int] = {}  # Hosts that share an address replace each usual port with a reserved one.
         self.environment: Optional[dict[str, str]] = None  # By default, commands get that of the caller.
         os.makedirs(directory, exist_ok=True)
         self._give_away(directory)
@@ -55,6 +56,15 @@ class Host:
         self._give_away(file.name)
         os.replace(file.name, path)
         return path
+
+    def port(self, usual: int) -> int:
+        return self.ports.get(usual, usual)
+
+    def endpoint(self, usual_port: int) -> str:
+        return f"{self.address}:{self.port(usual_port)}"
+
+    def listen_on(self, usual_port: int) -> str:
+        return self.endpoint(usual_port)
 
     def reserve_port(self) -> int:
         """Returns a free TCP port, which stays reserved while its server is down."""

@@ -190,6 +190,9 @@ class Machine(Host):
         for name in self.services:
             self.start(name)
 
+    def listen_on(self, usual_port: int) -> str:
+        return f"0.0.0.0:{usual_port}"
+
     def add_address(self, address: str) -> None:
         """Adds an address of the switch's network or of OTHER_NETWORKS, now and at every boot."""
         self.at_boot.append(lambda: self.run("ip", "address", "add", address + "/32", "dev", "eth0", user="root"))
