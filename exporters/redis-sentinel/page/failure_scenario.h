@@ -4,7 +4,7 @@
 
 #include "common/forecast/checklist.h"
 #include "common/forecast/differences.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 // One failure that a forecast examines, with the questions that several preconditions share.
 struct Scenario {

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/page/show_objectives.h"
+#include "exporters/redis-sentinel/page/show_parts.h"
 
 #include "common/metric_table.h"
 

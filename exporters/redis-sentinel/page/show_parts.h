@@ -6,6 +6,9 @@
 
 // The parts of ShowSet(). Each is in its own show_*.cc, with the definitions of its metrics.
 
+// Adds the objectives and expectations of the configuration, so that the alert rules need no numbers of their own.
+void ShowRedisObjectives(const DeploymentOptions& options, const std::string& master_name, Samples& out);
+
 // Adds whether a failover is possible now, and the measurements of the last one.
 void ExportFailovers(const SetSnapshot& set, Samples& out);
 void ExportChange(const ChangeFigures& figures, const std::string& master_name, Samples& out);

@@ -1,12 +1,13 @@
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 
-// Finds the causes of trouble in a snapshot.
+// Finds in a snapshot what is wrong, and what would prevent a failover.
 
 // Why the service is down, degraded or in an unknown state, worst first.
 std::vector<Found> CausesOf(const SetSnapshot& set);
@@ -37,3 +38,15 @@ bool IsRetired(const SetSnapshot& set, const std::string& name);
 
 // One name for each server of the set. Removed and foreign nodes, and the old addresses of moved ones, are left out.
 std::vector<std::string> MemberNodes(const SetSnapshot& set);
+
+// The servers that are assumed to have failed, by address.
+struct FailedServers {
+  std::set<std::string> nodes, sentinels;
+};
+
+// Whether the remaining Sentinels could fail the master over.
+QuorumState QuorumOf(const SetSnapshot& set, const FailedServers& failed = {});
+// A Sentinel's view without the failed servers, corrected by what the exporter knows about the replicas.
+MasterView CorrectedView(const SetSnapshot& set, const SentinelView& view, const FailedServers& failed = {});
+// Whether the node has failed under any of its addresses.
+bool HasFailed(const SetSnapshot& set, const std::string& node, const FailedServers& failed);

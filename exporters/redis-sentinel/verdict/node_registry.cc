@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/verdict/node_registry.h"
+#include "exporters/redis-sentinel/verdict/membership.h"
 
 #include <algorithm>
 

@@ -1,11 +1,10 @@
-#include "exporters/redis-sentinel/verdict/quorum_state.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 #include <algorithm>
 
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
 #include "exporters/redis-sentinel/verdict/replication_lag.h"
-#include "exporters/redis-sentinel/verdict/snapshot.h"
 
 namespace {
 

@@ -4,17 +4,32 @@
 #include <set>
 #include <string>
 
+#include "common/verdict/cause.h"
 #include "common/verdict/incidents.h"
 #include "common/verdict/seen.h"
 #include "common/verdict/service.h"
+#include "common/verdict/tri.h"
 #include "exporters/redis-sentinel/options.h"
 #include "exporters/redis-sentinel/verdict/change_figures.h"
 #include "exporters/redis-sentinel/verdict/clients.h"
 #include "exporters/redis-sentinel/verdict/departure.h"
 #include "exporters/redis-sentinel/verdict/heard.h"
-#include "exporters/redis-sentinel/verdict/quorum_state.h"
 #include "exporters/redis-sentinel/verdict/sentinel_registry.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
+
+// Whether the responding Sentinels could fail the master over.
+struct QuorumState {
+  Tri failover_possible;
+  const Cause* obstacle = nullptr;  // Set if no failover is possible.
+  int reachable = 0;                // Sentinels that respond and monitor the master.
+  int known = 0;                    // Sentinels, according to the one that knows the most.
+  int needed = 0;                   // The quorum or the majority, whichever is larger.
+  int replicas = 0;                 // According to the Sentinel that knows the most.
+  // According to the Sentinel that finds the fewest. Absent if some replicas are hidden.
+  std::optional<int> eligible_replicas;
+  // The replicas that may be promoted and have renamed commands. No Sentinel reports whether it knows the new names.
+  std::set<std::string> renamed;
+};
 
 // The state of one replication set at one moment. Metrics, the status page, causes and forecasts are functions of this
 // struct. Its references are valid until the set receives more evidence.
