@@ -34,12 +34,12 @@ const MetricTable<Info> kSentinelFields({}, {
      &Info::running_scripts},
     {"redis_sentinel_sentinel_queued_scripts", Type::kGauge, "Notification scripts that are queued.",
      &Info::queued_scripts},
+    {"redis_sentinel_sentinel_simulated_failures", Type::kGauge,
+     "Whether the Sentinel is set to crash during a failover, for a test (SENTINEL SIMULATE-FAILURE).",
+     [](const Info& info) { return info.simulated_failures ? Info::Yes(*info.simulated_failures != 0) : std::nullopt; }},
 });
 const Metric kTiltStart("redis_sentinel_tilt_start_timestamp_seconds", Type::kGauge,
                         "When the Sentinel entered TILT, to the second. Absent: it is not in TILT.");
-const Metric kSimulated("redis_sentinel_sentinel_simulated_failures", Type::kGauge,
-                        "Whether the Sentinel is set to crash during a failover, for a test (SENTINEL "
-                        "SIMULATE-FAILURE).");
 
 // The answers of one master as its view. Without them all there is none: a view with a hole would
 // be judged as if it were whole. `answers` are kEach.
@@ -186,5 +186,4 @@ void ShowSentinel(const Info& info, std::optional<double> start_unix_seconds,
   kSentinelFields.Add(out, {}, info);
   if (info.tilt_for)
     out.Add(kTiltStart, now_unix_seconds - static_cast<double>(info.tilt_for->count()));
-  if (info.simulated_failures) out.Add(kSimulated, *info.simulated_failures != 0);
 }

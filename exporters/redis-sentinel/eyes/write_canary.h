@@ -6,6 +6,11 @@
 #include "common/deadline.h"
 #include "common/metric.h"
 
+struct CanaryResults {
+  double writes = 0, errors = 0, lost = 0, unavailable_seconds = 0;
+  std::optional<double> duration_seconds;  // Of the newest write, if it succeeded.
+};
+
 // What a client lives through that writes now and then to the master that the Sentinels name: a
 // fold over its writes. Each adds one to a number and is told the new one; when that is not higher
 // than before, writes that had been acknowledged are gone. Or the key alone is: FLUSHALL and eviction delete it,
@@ -22,7 +27,7 @@ class WriteCanary {
 
  private:
   const Duration ttl_;
-  double writes_ = 0, errors_ = 0, lost_ = 0, unavailable_seconds_ = 0;
+  CanaryResults results_;
   // Gone, and perhaps deleted: a restart is known a moment later.
   struct Gone {
     double writes;
@@ -33,6 +38,5 @@ class WriteCanary {
   std::string server_;
   std::optional<long long> last_;          // told last
   Instant last_begin_ = Instant();         // of that write
-  std::optional<double> duration_;         // of the newest write, if it worked
   std::optional<Instant> counted_until_;   // while writes fail
 };

@@ -8,12 +8,20 @@
 
 namespace {
 
-const Metric kKnown("redis_sentinel_known_sentinels", Type::kGauge,
-                    "Sentinels, according to the one that knows the most. A removed Sentinel still counts towards "
-                    "the majority until SENTINEL RESET.",
-                    "master_name");
-const Metric kReachable("redis_sentinel_reachable_sentinels", Type::kGauge,
-                        "Sentinels that respond and monitor this master.", "master_name");
+const MetricTable<QuorumState, 1> kQuorumState(
+    {"master_name"},
+    {
+        {"redis_sentinel_known_sentinels", Type::kGauge,
+         "Sentinels, according to the one that knows the most. A removed Sentinel still counts towards "
+         "the majority until SENTINEL RESET.",
+         [](const QuorumState& quorum) { return quorum.reachable > 0 ? std::optional(quorum.known) : std::nullopt; }},
+        {"redis_sentinel_reachable_sentinels", Type::kGauge, "Sentinels that respond and monitor this master.",
+         &QuorumState::reachable},
+        {"redis_sentinel_eligible_replicas", Type::kGauge,
+         "Replicas that a Sentinel would promote, according to the Sentinel that finds the "
+         "fewest. Absent: unknown, because some are hidden (replica-announced no).",
+         &QuorumState::eligible_replicas},
+    });
 const Metric kReplicas(
     "redis_sentinel_known_replicas", Type::kGauge,
     "Replicas, according to the Sentinel that lists the most. The old addresses of replicas that "
@@ -27,10 +35,6 @@ const Metric kPossible("redis_sentinel_failover_possible", Type::kGauge,
                        "master_name");
 const Metric kBlocked("redis_sentinel_failover_blocked", Type::kStateSet,
                       "Why no failover is possible: the first reason that applies.", "master_name", "reason");
-const Metric kEligible("redis_sentinel_eligible_replicas", Type::kGauge,
-                       "Replicas that a Sentinel would promote, according to the Sentinel that finds the "
-                       "fewest. Absent: unknown, because some are hidden (replica-announced no).",
-                       "master_name");
 
 const MetricTable<ChangeFigures, 1> kLastChange(
     {"master_name"},
@@ -75,15 +79,12 @@ const Metric kDivergedWrites("redis_sentinel_split_brain_diverged_writes", Type:
                              "master_name", "node");
 
 void ExportQuorum(const QuorumState& quorum, const std::string& name, Samples& out) {
-  out.Add(kReachable, {name}, quorum.reachable);
+  kQuorumState.Add(out, {name}, quorum);
   if (!quorum.failover_possible.IsUnknown()) {
     out.Add(kPossible, {name}, quorum.failover_possible.IsYes());
     for (auto& obstacle : FailoverObstacles()) out.Add(kBlocked, {name, obstacle.name}, &obstacle == quorum.obstacle);
   }
-  if (quorum.reachable == 0) return;
-  out.Add(kKnown, {name}, quorum.known);
-  out.Add(kReplicas, {name}, quorum.replicas);
-  if (quorum.eligible_replicas) out.Add(kEligible, {name}, *quorum.eligible_replicas);
+  if (quorum.reachable > 0) out.Add(kReplicas, {name}, quorum.replicas);
 }
 
 void ExportDivergence(const Departure& former, const std::string& name, Samples& out) {

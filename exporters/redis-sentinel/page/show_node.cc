@@ -1,5 +1,6 @@
 #include "exporters/redis-sentinel/page/show_node.h"
 
+#include "common/deadline.h"
 #include "common/metric_table.h"
 
 // The health and persistence of a Redis node, by its own INFO. What a role or replication means is
@@ -10,6 +11,8 @@ namespace {
 // Databases with a label of their own: as many as a server has by default.
 constexpr std::size_t kMaxDatabases = 16;
 
+std::optional<double> InSeconds(const Info::Seconds& time) { return time ? std::optional(Seconds(*time)) : std::nullopt; }
+
 const Metric kInfo("redis_sentinel_node_info", Type::kInfo,
                    "Version and identity of the Redis node.", "flavor",
                    "version", "run_id");
@@ -17,15 +20,22 @@ const Metric kStart("redis_sentinel_node_start_timestamp_seconds", Type::kGauge,
                     "When the Redis node started, to the second.");
 const Metric kRestarts("redis_sentinel_node_restarts_total", Type::kCounter,
                        "How often the node restarted while it was monitored.");
-const Metric kEta("redis_sentinel_node_loading_remaining_seconds", Type::kGauge,
-                  "How long the node expects to be loading its data. Absent: it is not loading.");
+const MetricTable<Info> kNodeDurations({}, {
+    {"redis_sentinel_node_loading_remaining_seconds", Type::kGauge,
+     "How long the node expects to be loading its data. Absent: it is not loading.",
+     [](const Info& info) { return InSeconds(info.loading_eta); }},
+    {"redis_sentinel_persistence_fork_seconds", Type::kGauge,
+     "How long the node was blocked when it last forked to save.",
+     [](const Info& info) {
+       return info.fork_microseconds ? std::optional(static_cast<double>(*info.fork_microseconds) / 1e6) : std::nullopt;
+     }},
+    {"redis_sentinel_persistence_rdb_last_duration_seconds", Type::kGauge,
+     "How long the last save to RDB took. Absent: there was none.",
+     [](const Info& info) { return InSeconds(info.rdb_last_duration); }},
+});
 const Metric kKeys("redis_sentinel_node_keys", Type::kGauge,
                    "Keys by database: each of the first 16 that hold keys, and all others as other.",
                    "db");
-const Metric kForkSeconds("redis_sentinel_persistence_fork_seconds", Type::kGauge,
-                          "How long the node was blocked when it last forked to save.");
-const Metric kRdbDuration("redis_sentinel_persistence_rdb_last_duration_seconds", Type::kGauge,
-                          "How long the last save to RDB took. Absent: there was none.");
 const Metric kSyncs("redis_sentinel_node_partial_syncs_total", Type::kCounter,
                     "Requests of replicas for a partial resync, by whether it was possible.",
                     "result");
@@ -115,14 +125,6 @@ void ShowKeys(const std::vector<Database>& databases, Samples& out) {
   if (databases.size() > kMaxDatabases) out.Add(kKeys, {"other"}, other);
 }
 
-void ShowDurations(const Info& info, Samples& out) {
-  if (info.loading_eta) out.Add(kEta, static_cast<double>(info.loading_eta->count()));
-  if (info.rdb_last_duration)
-    out.Add(kRdbDuration, static_cast<double>(info.rdb_last_duration->count()));
-  if (info.fork_microseconds)
-    out.Add(kForkSeconds, static_cast<double>(*info.fork_microseconds) / 1e6);
-}
-
 }  // namespace
 
 void ShowRestarts(double restarts, Samples& out) { out.Add(kRestarts, restarts); }
@@ -131,7 +133,7 @@ void ShowNode(const Info& info, std::optional<double> start_unix_seconds, Sample
   out.Add(kInfo, {info.flavor, info.version, info.run_id}, 1);
   if (start_unix_seconds) out.Add(kStart, *start_unix_seconds);
   kNodeFields.Add(out, {}, info);
-  ShowDurations(info, out);
+  kNodeDurations.Add(out, {}, info);
   if (info.partial_syncs_total)
     out.Add(kSyncs, {"accepted"}, static_cast<double>(*info.partial_syncs_total));
   if (info.refused_partial_syncs_total)

@@ -4,6 +4,8 @@
 
 namespace {
 
+std::optional<int> IfConfigured(int count) { return count > 0 ? std::optional(count) : std::nullopt; }
+
 const MetricTable<RedisObjectives, 1> kObjectives({"master_name"}, {
     {"redis_sentinel_replication_lag_objective_bytes", Type::kGauge, "Objective: the maximum replication lag.",
      &RedisObjectives::replication_lag_bytes},
@@ -22,10 +24,14 @@ const Metric kPersistence("redis_sentinel_expected_persistence", Type::kStateSet
                           "The configured way in which data must survive a restart: aof, rdb, any (either of the "
                           "two), or none. Absent: not configured.",
                           "master_name", "kind");
-const Metric kSentinels("redis_sentinel_expected_sentinels", Type::kGauge,
-                        "The configured number of Sentinels.", "master_name");
-const Metric kExpectedReplicas("redis_sentinel_expected_replicas", Type::kGauge,
-                       "The configured number of replicas.", "master_name");
+const MetricTable<DeploymentOptions, 1> kExpectedServers({"master_name"}, {
+    {"redis_sentinel_expected_sentinels", Type::kGauge,
+     "The configured number of Sentinels.",
+     [](const DeploymentOptions& options) { return IfConfigured(options.expected_sentinels); }},
+    {"redis_sentinel_expected_replicas", Type::kGauge,
+     "The configured number of replicas.",
+     [](const DeploymentOptions& options) { return IfConfigured(options.expected_replicas); }},
+});
 
 }  // namespace
 
@@ -33,6 +39,5 @@ void ShowRedisObjectives(const DeploymentOptions& options, const std::string& na
   kObjectives.Add(out, {name}, options.objectives);
   if (!options.persistence.empty())
     out.AddState(kPersistence, {name, ""}, kPersistences, options.persistence);
-  if (options.expected_sentinels > 0) out.Add(kSentinels, {name}, options.expected_sentinels);
-  if (options.expected_replicas > 0) out.Add(kExpectedReplicas, {name}, options.expected_replicas);
+  kExpectedServers.Add(out, {name}, options);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/metric_table.h"
 #include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/replication_lag.h"
@@ -24,14 +25,16 @@ const Metric kAcknowledged("redis_sentinel_replication_acknowledged_timestamp_se
                            "master_name", "node");
 const Metric kSync("redis_sentinel_replication_sync_in_progress", Type::kGauge,
                    "Whether the replica is in a full resync.", "master_name", "node");
-const Metric kLag("redis_sentinel_replication_lag_bytes", Type::kGauge,
-                  "Lower bound of the data that the master had written and the replica had not received at the "
-                  "last poll.",
-                  "master_name", "node");
-const Metric kLagSeconds("redis_sentinel_replication_lag_seconds", Type::kGauge,
-                         "Lower bound of the age of the oldest write that the replica had not received at the "
-                         "last poll.",
-                         "master_name", "node");
+const MetricTable<ReplicaLag, 2> kLag({"master_name", "node"}, {
+    {"redis_sentinel_replication_lag_bytes", Type::kGauge,
+     "Lower bound of the data that the master had written and the replica had not received at the "
+     "last poll.",
+     &ReplicaLag::bytes},
+    {"redis_sentinel_replication_lag_seconds", Type::kGauge,
+     "Lower bound of the age of the oldest write that the replica had not received at the "
+     "last poll.",
+     &ReplicaLag::seconds},
+});
 const Metric kHeadroom("redis_sentinel_replication_backlog_headroom_seconds", Type::kGauge,
                        "How long a replica may be disconnected without a full resync: the size of the "
                        "master's backlog divided by its write rate of about the last minute.",
@@ -51,10 +54,7 @@ void ShowReplicas(const WatchedNodes& nodes, Samples& out) {
     if (info->sync_in_progress) out.Add(kSync, labels, *info->sync_in_progress);
     since(kLastIo, info->last_io);
     since(kLinkDown, info->link_down);
-    if (auto lag = LagOf(replica, nodes)) {
-      out.Add(kLag, labels, lag->bytes);
-      out.Add(kLagSeconds, labels, lag->seconds);
-    }
+    if (auto lag = LagOf(replica, nodes)) kLag.Add(out, labels, *lag);
   }
 }
 

@@ -2,24 +2,28 @@
 
 #include <functional>
 
+#include "common/metric_table.h"
 #include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
 
 namespace {
 
-const Metric kQuorum("redis_sentinel_view_quorum", Type::kGauge,
-                     "This Sentinel's quorum: how many Sentinels must consider the master down.", "sentinel",
-                     "master_name");
-const Metric kDownAfter("redis_sentinel_view_down_after_seconds", Type::kGauge,
-                        "How long the master must be unresponsive before this Sentinel considers it down.", "sentinel",
-                        "master_name");
-const Metric kTimeout("redis_sentinel_view_failover_timeout_seconds", Type::kGauge,
-                      "This Sentinel's failover-timeout. After an aborted failover it waits twice as long.", "sentinel",
-                      "master_name");
-const Metric kEpoch("redis_sentinel_view_config_epoch", Type::kGauge,
-                    "The version of the configuration that this Sentinel follows. Each failover "
-                    "creates a new one.",
-                    "sentinel", "master_name");
+const MetricTable<MonitoredMaster, 2> kMonitoredMaster(
+    {"sentinel", "master_name"},
+    {
+        {"redis_sentinel_view_quorum", Type::kGauge,
+         "This Sentinel's quorum: how many Sentinels must consider the master down.", &MonitoredMaster::quorum},
+        {"redis_sentinel_view_down_after_seconds", Type::kGauge,
+         "How long the master must be unresponsive before this Sentinel considers it down.",
+         [](const MonitoredMaster& master) { return Seconds(master.down_after); }},
+        {"redis_sentinel_view_failover_timeout_seconds", Type::kGauge,
+         "This Sentinel's failover-timeout. After an aborted failover it waits twice as long.",
+         [](const MonitoredMaster& master) { return Seconds(master.failover_timeout); }},
+        {"redis_sentinel_view_config_epoch", Type::kGauge,
+         "The version of the configuration that this Sentinel follows. Each failover "
+         "creates a new one.",
+         &MonitoredMaster::config_epoch},
+    });
 const Metric kDown("redis_sentinel_view_master_down", Type::kGauge,
                    "Whether this Sentinel considers the master down: subjective (in its own view), objective (a "
                    "quorum agrees), disconnected (it has no connection to the master).",
@@ -27,18 +31,30 @@ const Metric kDown("redis_sentinel_view_master_down", Type::kGauge,
 const Metric kLastOk("redis_sentinel_view_master_last_ok_timestamp_seconds", Type::kGauge,
                      "When this Sentinel last received a valid response to PING from the master.", "sentinel",
                      "master_name");
-const Metric kCheck("redis_sentinel_view_ckquorum_ok", Type::kGauge,
-                    "Whether SENTINEL CKQUORUM succeeds on this Sentinel. It can succeed even if no failover is "
-                    "possible: see redis_sentinel_failover_possible.",
-                    "sentinel", "master_name");
-const Metric kUsable("redis_sentinel_view_usable_sentinels", Type::kGauge,
-                     "Sentinels that this one does not consider down, itself included.", "sentinel", "master_name");
+const MetricTable<QuorumCheck, 2> kQuorumCheck(
+    {"sentinel", "master_name"},
+    {
+        {"redis_sentinel_view_ckquorum_ok", Type::kGauge,
+         "Whether SENTINEL CKQUORUM succeeds on this Sentinel. It can succeed even if no failover is "
+         "possible: see redis_sentinel_failover_possible.",
+         [](const QuorumCheck& check) { return check.quorum && check.majority; }},
+        {"redis_sentinel_view_usable_sentinels", Type::kGauge,
+         "Sentinels that this one does not consider down, itself included.", &QuorumCheck::usable_sentinels},
+    });
 const Metric kStep("redis_sentinel_view_failover_state", Type::kStateSet,
                    "The step of the failover that this Sentinel leads, or none.", "sentinel", "master_name", "state");
-const Metric kAddresses("redis_sentinel_master_addresses", Type::kGauge,
-                        "How many different masters the Sentinels announce to clients. More than 1: "
-                        "they disagree.",
-                        "master_name");
+const MetricTable<SetSnapshot, 1> kAgreement(
+    {"master_name"},
+    {
+        {"redis_sentinel_master_addresses", Type::kGauge,
+         "How many different masters the Sentinels announce to clients. More than 1: "
+         "they disagree.",
+         [](const SetSnapshot& set) {
+           return set.views.empty() ? std::nullopt : std::optional(set.announced_masters.size());
+         }},
+        {"redis_sentinel_master_disagreement_seconds_total", Type::kCounter,
+         "Lower bound of how long the Sentinels have announced different masters.", &SetSnapshot::disagreement_seconds},
+    });
 const Metric kMismatch("redis_sentinel_config_mismatch", Type::kGauge,
                        "Whether the Sentinels differ in this setting or in their configuration epoch. deployment: "
                        "some Sentinels know neither the others nor their nodes, so they started apart or "
@@ -47,8 +63,6 @@ const Metric kMismatch("redis_sentinel_config_mismatch", Type::kGauge,
 const Metric kRefused("redis_sentinel_view_replica_ineligible", Type::kStateSet,
                       "Why this Sentinel would not promote the replica; all 0: it would.", "sentinel", "master_name",
                       "node", "reason");
-const Metric kDisagreement("redis_sentinel_master_disagreement_seconds_total", Type::kCounter,
-                           "Lower bound of how long the Sentinels have announced different masters.", "master_name");
 
 using Setting = std::function<long long(const MonitoredMaster&)>;
 const std::pair<std::string_view, Setting> kSettings[] = {
@@ -63,10 +77,7 @@ void ExportEachView(const std::string& master_name, const SentinelViews& views, 
   for (auto* view : views) {
     const std::string& sentinel = view->sentinel;
     const MonitoredMaster& m = view->reported.master;
-    out.Add(kQuorum, {sentinel, master_name}, m.quorum);
-    out.Add(kDownAfter, {sentinel, master_name}, Seconds(m.down_after));
-    out.Add(kTimeout, {sentinel, master_name}, Seconds(m.failover_timeout));
-    out.Add(kEpoch, {sentinel, master_name}, static_cast<double>(m.config_epoch));
+    kMonitoredMaster.Add(out, {sentinel, master_name}, m);
     out.Add(kDown, {sentinel, master_name, "subjective"}, m.flags.s_down);
     out.Add(kDown, {sentinel, master_name, "objective"}, m.flags.o_down);
     out.Add(kDown, {sentinel, master_name, "disconnected"}, m.flags.disconnected);
@@ -76,10 +87,7 @@ void ExportEachView(const std::string& master_name, const SentinelViews& views, 
       if (replica.address.port != 0)
         out.AddState(kRefused, {sentinel, master_name, ToText(replica.address), ""}, kIneligibleReasons,
                      EligibilityName(EligibilityOf(replica, m)));
-    if (auto& check = view->reported.quorum) {
-      out.Add(kUsable, {sentinel, master_name}, check->usable_sentinels);
-      out.Add(kCheck, {sentinel, master_name}, check->quorum && check->majority);
-    }
+    if (view->reported.quorum) kQuorumCheck.Add(out, {sentinel, master_name}, *view->reported.quorum);
   }
 }
 
@@ -88,9 +96,8 @@ void ExportEachView(const std::string& master_name, const SentinelViews& views, 
 void ExportViews(const SetSnapshot& set, Samples& out) {
   const std::string& name = set.nodes.master_name;
   ExportEachView(name, set.views, set.nodes.now, out);
-  out.Add(kDisagreement, {name}, set.disagreement_seconds);
+  kAgreement.Add(out, {name}, set);
   if (set.views.empty()) return;
-  out.Add(kAddresses, {name}, static_cast<double>(set.announced_masters.size()));
   for (auto& [key, read] : kSettings) {
     std::set<long long> values;
     for (auto* view : set.views) values.insert(read(view->reported.master));
