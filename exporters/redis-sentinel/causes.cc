@@ -11,63 +11,6 @@ constexpr char kWriteRouteDown[] = "RedisWriteRouteDown";
 constexpr char kReplicaMissing[] = "RedisReplicaMissing";
 constexpr char kReplicaListWrong[] = "RedisReplicaListWrong";
 
-constexpr Cause kRefusalCauses[] = {
-    {"loading", "it is still loading its data", "Wait. INFO persistence shows the remaining time.", kWritesRefused},
-    {"aof", "it cannot write its append-only file, most often because the disk is full", "Free space on its disk.",
-     "RedisAofWriteFailing"},
-    {"memory", "it has reached maxmemory and cannot evict any key", "Raise maxmemory, or delete keys.",
-     "RedisMemoryNearLimit"},
-    {"paused", "its clients are paused", "Run CLIENT UNPAUSE there.", kWritesRefused},
-    {"failover", "it is waiting for a FAILOVER command to finish", "Run FAILOVER ABORT there if it does not end.",
-     kWritesRefused},
-    {"shutdown", "it is waiting for its replicas before it shuts down", "Start it again, or promote a replica.",
-     kWritesRefused},
-    {"replicas", "it has fewer replicas than min-replicas-to-write requires", "Start the missing replicas.",
-     kWritesRefused},
-    {"rdb", "it could not save its data to disk (RDB)", "Free space on its disk, then run BGSAVE there.",
-     "RedisRdbFailing"},
-    {"cluster", "it is in cluster mode and rejects commands with CLUSTERDOWN", "Restart it with cluster-enabled no.",
-     kWritesRefused},
-    {"canary", "it responds, but the canary's writes fail", "Read the log of the node.", kWritesRefused},
-};
-
-constexpr Cause kObstacles[] = {
-    {"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers"},
-    {"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible},
-    {"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible},
-    {"sentinels_rejected",
-     "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user is missing or wrong",
-     "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible},
-    {"sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
-     "Check the path from the Sentinels to the master's address.", kFailoverNotPossible},
-    {"sentinels_unacquainted",
-     "the Sentinels respond, but do not know each other: they have the same myid, or may not publish on the master",
-     "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible},
-    {"sentinels_apart",
-     "the Sentinels respond, but cannot reach each other: check their announced addresses and sentinel-pass", "",
-     kFailoverNotPossible},
-    {"tilt", "the Sentinels are in TILT: their clocks jumped, they were frozen, or a name lookup blocks them",
-     "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.",
-     kFailoverNotPossible},
-    {"disagreement", "the Sentinels disagree on which node is the master", "", "RedisSentinelsDisagree"},
-    {"no_eligible_replica", "no replica is eligible for promotion", "", kFailoverNotPossible},
-    {"unsynced_replica",
-     "the replica that would be promoted has not completed its synchronization, so it may lack some or all data", "",
-     kFailoverNotPossible},
-    {"pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",
-     "Run SENTINEL FAILOVER on one Sentinel, which is not delayed.", "RedisFailoverAborted"},
-    {"commands_renamed",
-     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
-     "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel, or promote a replica manually.",
-     kFailoverNotPossible},
-    {"not_promoted",
-     "the last promotion timed out although the replica was healthy, so the Sentinels' user may lack a right", "",
-     kFailoverNotPossible},
-    {"overdue",
-     "the failover is overdue, so the Sentinels may lack the right to query each other or to promote a replica", "",
-     kFailoverNotPossible},
-};
-
 }  // namespace
 
 constexpr Cause kNotRunning{"not_running", "the connection is refused, so Redis is not running", "Start Redis there.",
@@ -180,15 +123,79 @@ constexpr Cause kListedTwice{
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",
     "Run SENTINEL RESET on one Sentinel after the other.", kReplicaListWrong};
 
-const Cause* FindCause(std::span<const Cause> causes, std::string_view name) {
-  for (auto& cause : causes)
-    if (cause.name == name) return &cause;
-  return nullptr;
-}
+constexpr Cause kLoadingData{"loading", "it is still loading its data",
+                             "Wait. INFO persistence shows the remaining time.", kWritesRefused};
+constexpr Cause kAofUnwritable{"aof", "it cannot write its append-only file, most often because the disk is full",
+                               "Free space on its disk.", "RedisAofWriteFailing"};
+constexpr Cause kOutOfMemory{"memory", "it has reached maxmemory and cannot evict any key",
+                             "Raise maxmemory, or delete keys.", "RedisMemoryNearLimit"};
+constexpr Cause kClientsPaused{"paused", "its clients are paused", "Run CLIENT UNPAUSE there.", kWritesRefused};
+constexpr Cause kInFailoverCommand{"failover", "it is waiting for a FAILOVER command to finish",
+                                   "Run FAILOVER ABORT there if it does not end.", kWritesRefused};
+constexpr Cause kShuttingDown{"shutdown", "it is waiting for its replicas before it shuts down",
+                              "Start it again, or promote a replica.", kWritesRefused};
+constexpr Cause kTooFewReplicas{"replicas", "it has fewer replicas than min-replicas-to-write requires",
+                                "Start the missing replicas.", kWritesRefused};
+constexpr Cause kSnapshotFailed{"rdb", "it could not save its data to disk (RDB)",
+                                "Free space on its disk, then run BGSAVE there.", "RedisRdbFailing"};
+constexpr Cause kClusterDown{"cluster", "it is in cluster mode and rejects commands with CLUSTERDOWN",
+                             "Restart it with cluster-enabled no.", kWritesRefused};
+constexpr Cause kCanaryFails{"canary", "it responds, but the canary's writes fail", "Read the log of the node.",
+                             kWritesRefused};
+const std::vector<const Cause*> kWriteRefusals = {
+    &kLoadingData,  &kAofUnwritable,  &kOutOfMemory,    &kClientsPaused, &kInFailoverCommand,
+    &kShuttingDown, &kTooFewReplicas, &kSnapshotFailed, &kClusterDown,   &kCanaryFails};
 
-const Cause* CauseOfRefusal(std::string_view reason) { return FindCause(kRefusalCauses, reason); }
-
-std::span<const Cause> FailoverObstacles() { return kObstacles; }
+constexpr Cause kNoSentinel{"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers"};
+constexpr Cause kNoQuorum{"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible};
+constexpr Cause kNoMajority{"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible};
+constexpr Cause kSentinelsRejected{
+    "sentinels_rejected",
+    "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user is missing or wrong",
+    "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible};
+constexpr Cause kSentinelsCutOff{
+    "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
+    "Check the path from the Sentinels to the master's address.", kFailoverNotPossible};
+constexpr Cause kSentinelsUnacquainted{
+    "sentinels_unacquainted",
+    "the Sentinels respond, but do not know each other: they have the same myid, or may not publish on the master",
+    "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible};
+constexpr Cause kSentinelsApart{
+    "sentinels_apart",
+    "the Sentinels respond, but cannot reach each other: check their announced addresses and sentinel-pass", "",
+    kFailoverNotPossible};
+constexpr Cause kSentinelsInTilt{
+    "tilt", "the Sentinels are in TILT: their clocks jumped, they were frozen, or a name lookup blocks them",
+    "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible};
+constexpr Cause kSentinelsDisagree{"disagreement", "the Sentinels disagree on which node is the master", "",
+                                   "RedisSentinelsDisagree"};
+constexpr Cause kNoEligibleReplica{"no_eligible_replica", "no replica is eligible for promotion", "",
+                                   kFailoverNotPossible};
+constexpr Cause kUnsyncedReplica{
+    "unsynced_replica",
+    "the replica that would be promoted has not completed its synchronization, so it may lack some or all data", "",
+    kFailoverNotPossible};
+constexpr Cause kFailoverPaused{
+    "pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",
+    "Run SENTINEL FAILOVER on one Sentinel, which is not delayed.", "RedisFailoverAborted"};
+constexpr Cause kCommandsRenamed{
+    "commands_renamed",
+    "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
+    "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel, or promote a replica manually.",
+    kFailoverNotPossible};
+constexpr Cause kNotPromoted{
+    "not_promoted",
+    "the last promotion timed out although the replica was healthy, so the Sentinels' user may lack a right", "",
+    kFailoverNotPossible};
+constexpr Cause kFailoverOverdue{
+    "overdue",
+    "the failover is overdue, so the Sentinels may lack the right to query each other or to promote a replica", "",
+    kFailoverNotPossible};
+const std::vector<const Cause*> kFailoverObstacles = {&kNoSentinel,        &kNoQuorum,        &kNoMajority,
+                                                      &kSentinelsRejected, &kSentinelsCutOff, &kSentinelsUnacquainted,
+                                                      &kSentinelsApart,    &kSentinelsInTilt, &kSentinelsDisagree,
+                                                      &kNoEligibleReplica, &kUnsyncedReplica, &kFailoverPaused,
+                                                      &kCommandsRenamed,   &kNotPromoted,     &kFailoverOverdue};
 
 std::vector<IncidentKind> IncidentKinds() {
   return {

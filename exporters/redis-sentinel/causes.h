@@ -1,6 +1,4 @@
 #pragma once
-#include <span>
-#include <string_view>
 #include <vector>
 
 #include "common/verdict/cause.h"
@@ -9,7 +7,7 @@
 // The catalogue of causes and incidents. The verdict selects entries, and the status page, the log, ha_cause_info and
 // the alerts use their texts.
 
-// The announced master is down. See also CauseOfRefusal().
+// The announced master is down. See also kWriteRefusals.
 extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kBusy, kNameUnresolved, kEmptied;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
 extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails;
@@ -31,11 +29,16 @@ extern const Cause kOtherPassword;
 // A Sentinel names the right master by an address that other hosts cannot use.
 extern const Cause kLoopbackAnnounced;
 
-// Everything that can prevent a failover, in the order in which it is checked.
-std::span<const Cause> FailoverObstacles();
-// Both return null if no cause has that name. `reason` is one of kWriteRefusals.
-const Cause* FindCause(std::span<const Cause> causes, std::string_view name);
-const Cause* CauseOfRefusal(std::string_view reason);
+// A master responds, but rejects or blocks every write. Only the canary finds the last of these.
+extern const Cause kLoadingData, kAofUnwritable, kOutOfMemory, kClientsPaused, kInFailoverCommand, kShuttingDown,
+    kTooFewReplicas, kSnapshotFailed, kClusterDown, kCanaryFails;
+extern const std::vector<const Cause*> kWriteRefusals;
+
+// No failover is possible.
+extern const Cause kNoSentinel, kNoQuorum, kNoMajority, kSentinelsRejected, kSentinelsCutOff, kSentinelsUnacquainted,
+    kSentinelsApart, kSentinelsInTilt, kSentinelsDisagree, kNoEligibleReplica, kUnsyncedReplica, kFailoverPaused,
+    kCommandsRenamed, kNotPromoted, kFailoverOverdue;
+extern const std::vector<const Cause*> kFailoverObstacles;
 
 // Events that do not change the master.
 std::vector<IncidentKind> IncidentKinds();

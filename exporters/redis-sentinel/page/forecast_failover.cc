@@ -122,14 +122,14 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
                  "Set replica-announced yes on it.");
     return false;
   }
-  const std::string_view obstacle = quorum.obstacle->name;
-  const std::string reason(quorum.obstacle->is);
-  if (obstacle == "tilt" || obstacle == "pause") {
+  const Cause* obstacle = quorum.obstacle;
+  const std::string reason(obstacle->is);
+  if (obstacle == &kSentinelsInTilt || obstacle == &kFailoverPaused) {
     list.Unknown("sentinel_quorum", "The failover would be delayed: " + reason + ".", "Wait until that has ended.");
-  } else if (obstacle == "unsynced_replica") {
+  } else if (obstacle == &kUnsyncedReplica) {
     list.Failed("candidate", Capitalised(reason) + ".", scenario.ViewsPolled());
   } else {
-    FailWithoutFailover(scenario, obstacle == "no_eligible_replica" ? "candidate" : "sentinel_quorum",
+    FailWithoutFailover(scenario, obstacle == &kNoEligibleReplica ? "candidate" : "sentinel_quorum",
                         quorum.reachable == 0 ? "no Sentinel remains" : reason, list);
   }
   return false;

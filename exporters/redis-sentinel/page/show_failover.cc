@@ -82,7 +82,7 @@ void ExportQuorum(const QuorumState& quorum, const std::string& name, Samples& o
   kQuorumState.Add(out, {name}, quorum);
   if (!quorum.failover_possible.IsUnknown()) {
     out.Add(kPossible, {name}, quorum.failover_possible.IsYes());
-    for (auto& obstacle : FailoverObstacles()) out.Add(kBlocked, {name, obstacle.name}, &obstacle == quorum.obstacle);
+    for (auto* obstacle : kFailoverObstacles) out.Add(kBlocked, {name, obstacle->name}, obstacle == quorum.obstacle);
   }
   if (quorum.reachable > 0) out.Add(kReplicas, {name}, quorum.replicas);
 }

@@ -55,10 +55,10 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
   const Info* master = nodes.Answer(nodes.announced);
   if (master == nullptr || master->role != Role::kMaster) return;
   const WatchedNode& node = nodes.all.at(nodes.announced);
-  std::string_view reason = node.refusal.reason();
-  if (reason.empty() && node.result == Result::kVoid) return;
-  if (reason.empty() && nodes.writes_fail) reason = "canary";
-  out.AddState(kRefusing, {nodes.master_name, ""}, kWriteRefusals, reason);
+  const Cause* reason = node.refusal.reason();
+  if (reason == nullptr && node.result == Result::kVoid) return;
+  if (reason == nullptr && nodes.writes_fail) reason = &kCanaryFails;
+  for (auto* refusal : kWriteRefusals) out.Add(kRefusing, {nodes.master_name, refusal->name}, refusal == reason);
 }
 
 }  // namespace

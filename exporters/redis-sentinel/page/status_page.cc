@@ -289,7 +289,7 @@ std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
     return {{name}, state, {""}, is_master ? ReportCell{""} : EligibilityCell(set, name)};
   }
   if (info->role == Role::kMaster) {
-    const Cause* refusal = CauseOfRefusal(node.refusal.reason());
+    const Cause* refusal = node.refusal.reason();
     if (refusal != nullptr) return {{name}, {"Master, refuses writes: " + std::string(refusal->is), true}};
     return {
         {name},

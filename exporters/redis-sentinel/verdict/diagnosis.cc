@@ -126,15 +126,15 @@ const Cause* WhyDown(const WatchedNodes& nodes) {
       fault == NetworkFault::kNoSuchName || fault == NetworkFault::kLookupFailed)
     return &kNameUnresolved;
   if (!poll.info) return master->refused ? &kNotRunning : &kMasterUnresponsive;
-  if (const Cause* refusal = CauseOfRefusal(master->refusal.reason())) return refusal;
+  if (const Cause* refusal = master->refusal.reason()) return refusal;
   if (poll.info->role == Role::kReplica) return &kIsReplica;
-  return nodes.writes_fail ? CauseOfRefusal("canary") : nullptr;
+  return nodes.writes_fail ? &kCanaryFails : nullptr;
 }
 
 const Cause* WhyUnfit(const Info& info) {
-  const std::string_view refusal = RefusalIn(info);
-  if (refusal == "aof" || refusal == "memory") return CauseOfRefusal(refusal);
-  return info.rdb_ok == false ? CauseOfRefusal("rdb") : nullptr;
+  const Cause* refusal = RefusalIn(info);
+  if (refusal == &kAofUnwritable || refusal == &kOutOfMemory) return refusal;
+  return info.rdb_ok == false ? &kSnapshotFailed : nullptr;
 }
 
 std::optional<Found> UnfitSuccessor(const WatchedNodes& nodes, const MasterView& view) {

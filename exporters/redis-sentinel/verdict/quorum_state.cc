@@ -73,20 +73,20 @@ struct Electorate {
   }
 };
 
-// The name of the first obstacle to a failover, or "" if there is none.
-std::string_view FirstObstacle(const QuorumState& state, int quorum, const Electorate& voters, bool promotion_failed) {
-  if (state.reachable == 0) return "no_sentinel";
-  if (state.reachable < quorum) return "no_quorum";
-  if (state.reachable < state.needed) return "no_majority";
-  if (voters.active < state.needed) return "tilt";
-  if (voters.connected == 0) return state.known < state.reachable ? "sentinels_unacquainted" : "sentinels_apart";
-  if (voters.agreeing < state.needed) return "disagreement";
-  if (voters.ready + voters.unsynced < state.needed) return "no_eligible_replica";
-  if (voters.ready < state.needed) return "unsynced_replica";
+// The first obstacle to a failover, or null if there is none.
+const Cause* FirstObstacle(const QuorumState& state, int quorum, const Electorate& voters, bool promotion_failed) {
+  if (state.reachable == 0) return &kNoSentinel;
+  if (state.reachable < quorum) return &kNoQuorum;
+  if (state.reachable < state.needed) return &kNoMajority;
+  if (voters.active < state.needed) return &kSentinelsInTilt;
+  if (voters.connected == 0) return state.known < state.reachable ? &kSentinelsUnacquainted : &kSentinelsApart;
+  if (voters.agreeing < state.needed) return &kSentinelsDisagree;
+  if (voters.ready + voters.unsynced < state.needed) return &kNoEligibleReplica;
+  if (voters.ready < state.needed) return &kUnsyncedReplica;
   // After a failed attempt, the pause explains the delay.
-  if (2 * voters.overdue > voters.active && voters.unpaused > 0) return "overdue";
-  if (promotion_failed) return "not_promoted";
-  return voters.unpaused > 0 ? "" : "pause";
+  if (2 * voters.overdue > voters.active && voters.unpaused > 0) return &kFailoverOverdue;
+  if (promotion_failed) return &kNotPromoted;
+  return voters.unpaused > 0 ? nullptr : &kFailoverPaused;
 }
 
 // Offsets change, so the Sentinel may choose any eligible replica with the best priority.
@@ -100,11 +100,11 @@ void AddRenamedCandidates(const WatchedNodes& nodes, const MasterView& view, std
   }
 }
 
-// Why most Sentinels have long considered a master down that accepts writes, or "". They then also find no eligible
+// Why most Sentinels have long considered a master down that accepts writes, or null. They then also find no eligible
 // replica and no other Sentinel, but those are symptoms.
-std::string_view WhyConsideredDown(const SetSnapshot& set) {
+const Cause* WhyConsideredDown(const SetSnapshot& set) {
   const auto master = set.nodes.all.find(set.nodes.announced);
-  if (master == set.nodes.all.end() || master->second.result != Result::kOk) return "";
+  if (master == set.nodes.all.end() || master->second.result != Result::kOk) return nullptr;
   std::size_t down = 0, rejected = 0;
   for (auto* view : set.views) {
     const MonitoredMaster& entry = view->reported.master;
@@ -114,8 +114,8 @@ std::string_view WhyConsideredDown(const SetSnapshot& set) {
     ++down;
     rejected += entry.last_ping_answer.value_or(entry.last_ok_ping) < kSlowResponse;
   }
-  if (2 * down <= set.views.size()) return "";
-  return 2 * rejected > down ? "sentinels_rejected" : "sentinels_cut_off";
+  if (2 * down <= set.views.size()) return nullptr;
+  return 2 * rejected > down ? &kSentinelsRejected : &kSentinelsCutOff;
 }
 
 }  // namespace
@@ -167,15 +167,16 @@ QuorumState QuorumOf(const SetSnapshot& set, const FailedServers& failed) {
   if (hidden) state.eligible_replicas.reset();
   state.needed = std::max(quorum, state.known / 2 + 1);
 
-  std::string_view obstacle = WhyConsideredDown(set);
-  if (obstacle.empty()) obstacle = FirstObstacle(state, quorum, voters, set.promotion_failed);
-  if (!state.renamed.empty() && (obstacle == "overdue" || obstacle == "not_promoted")) obstacle = "commands_renamed";
-  const bool depends_on_names = obstacle.empty() && !state.renamed.empty();
-  const bool depends_on_hidden = obstacle == "no_eligible_replica" && voters.ready + voters.uncertain >= state.needed;
+  const Cause* obstacle = WhyConsideredDown(set);
+  if (obstacle == nullptr) obstacle = FirstObstacle(state, quorum, voters, set.promotion_failed);
+  if (!state.renamed.empty() && (obstacle == &kFailoverOverdue || obstacle == &kNotPromoted))
+    obstacle = &kCommandsRenamed;
+  const bool depends_on_names = obstacle == nullptr && !state.renamed.empty();
+  const bool depends_on_hidden = obstacle == &kNoEligibleReplica && voters.ready + voters.uncertain >= state.needed;
   // The Sentinels may respond to each other, and only not to the exporter.
-  const bool depends_on_unreached = (obstacle == "no_quorum" || obstacle == "no_majority") && voters.connected > 0;
+  const bool depends_on_unreached = (obstacle == &kNoQuorum || obstacle == &kNoMajority) && voters.connected > 0;
   if (depends_on_names || depends_on_hidden || depends_on_unreached) return state;
-  state.failover_possible = obstacle.empty();
-  state.obstacle = FindCause(FailoverObstacles(), obstacle);
+  state.failover_possible = obstacle == nullptr;
+  state.obstacle = obstacle;
   return state;
 }

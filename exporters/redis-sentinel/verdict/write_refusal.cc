@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "exporters/redis-sentinel/answer_error.h"
-
-const std::vector<std::string_view> kWriteRefusals = {"loading",  "aof",      "memory", "paused",  "failover",
-                                                      "shutdown", "replicas", "rdb",    "cluster", "canary"};
+#include "exporters/redis-sentinel/causes.h"
 
 using namespace std::chrono_literals;
 
@@ -36,15 +34,16 @@ bool IsAlmostOutOfMemory(const Info& info) {
 
 }  // namespace
 
-std::string_view RefusalIn(const Info& info) {
-  if (info.loading.value_or(false)) return "loading";
+const Cause* RefusalIn(const Info& info) {
+  if (info.loading.value_or(false)) return &kLoadingData;
   // INFO keeps the last error after the AOF is switched off, although writes are then accepted.
-  if (info.aof_enabled.value_or(true) && !info.aof_write_ok.value_or(true)) return "aof";
-  if (IsOutOfMemory(info)) return "memory";
-  if (info.failover_state == "waiting-for-sync" || info.failover_state == "failover-in-progress") return "failover";
-  if (info.shutdown_in_milliseconds) return "shutdown";
-  if (info.paused_actions == "write" || info.paused_actions == "all") return "paused";
-  return "";
+  if (info.aof_enabled.value_or(true) && !info.aof_write_ok.value_or(true)) return &kAofUnwritable;
+  if (IsOutOfMemory(info)) return &kOutOfMemory;
+  if (info.failover_state == "waiting-for-sync" || info.failover_state == "failover-in-progress")
+    return &kInFailoverCommand;
+  if (info.shutdown_in_milliseconds) return &kShuttingDown;
+  if (info.paused_actions == "write" || info.paused_actions == "all") return &kClientsPaused;
+  return nullptr;
 }
 
 bool WriteRefusal::HasWrittenSinceLastPoll(const Info& info) const {
@@ -114,7 +113,7 @@ PollOutcome WriteRefusal::AfterFailedSave(const std::optional<absl::Status>& pin
 }
 
 Instant WriteRefusal::last_ok() const {
-  if (reason_ != "replicas") return Instant::max();
+  if (reason_ != &kTooFewReplicas) return Instant::max();
   Instant latest = took_writes_.value_or(Instant::min());
   for (auto& [good, begin] : seen_with_)
     if (good > too_few_) latest = std::max(latest, begin);
@@ -137,19 +136,19 @@ PollOutcome WriteRefusal::Step(const Info& info, const std::optional<absl::Statu
     save_failed_.reset();
   else if (!save_failed_)
     save_failed_ = end;
-  reason_ = "";
+  reason_ = nullptr;
   if (!info.role) return PollOutcome::kRejectsExporter;  // This is not a Redis node.
   if (info.role == Role::kReplica) return PollOutcome::kIdle;
   reason_ = RefusalIn(info);
-  if (reason_.empty() && out_of_memory) reason_ = "memory";
-  if (reason_.empty() && too_few) reason_ = "replicas";
-  if (reason_.empty() && unfamiliar_error_ == "CLUSTERDOWN") reason_ = "cluster";
-  if (!reason_.empty()) return PollOutcome::kRefusingWork;
+  if (reason_ == nullptr && out_of_memory) reason_ = &kOutOfMemory;
+  if (reason_ == nullptr && too_few) reason_ = &kTooFewReplicas;
+  if (reason_ == nullptr && unfamiliar_error_ == "CLUSTERDOWN") reason_ = &kClusterDown;
+  if (reason_ != nullptr) return PollOutcome::kRefusingWork;
   // A script may return errors of its own to clients that never write, so these prove no outage.
   if (!unfamiliar_error_.empty() || (info.cluster_enabled == true && !has_written_))
     return PollOutcome::kRejectsExporter;
   if (!info.unclear.empty()) return PollOutcome::kRejectsExporter;
   const PollOutcome outcome = save_failed_ ? AfterFailedSave(ping, pings) : PollOutcome::kWorking;
-  if (outcome == PollOutcome::kRefusingWork) reason_ = "rdb";
+  if (outcome == PollOutcome::kRefusingWork) reason_ = &kSnapshotFailed;
   return outcome;
 }

@@ -3,11 +3,11 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "common/deadline.h"
+#include "common/verdict/cause.h"
 #include "common/verdict/proof.h"
 #include "exporters/redis-sentinel/info.h"
 
@@ -22,17 +22,14 @@
 // - INFO does not show whether a node in cluster mode serves any slot, and later versions or modules may have reasons
 //   of their own. Rising error counts reveal these, if no write is accepted at the same time.
 
-// The values of the label `reason`. The last one is for causes that only the canary finds.
-extern const std::vector<std::string_view> kWriteRefusals;
-
 // A node's latest response to the PING of one Sentinel.
 struct PingResponse {
   Instant at;
   bool refused = false;
 };
 
-// Why a node with this INFO refuses writes whenever it is the master: one of kWriteRefusals, or "".
-std::string_view RefusalIn(const Info& info);
+// Why a node with this INFO refuses writes whenever it is the master: one of kWriteRefusals, or null.
+const Cause* RefusalIn(const Info& info);
 
 // Tracks the responses of one node.
 class WriteRefusal {
@@ -41,8 +38,8 @@ class WriteRefusal {
   // Takes a response to INFO. `ping` is the result of the exporter's PING, if it sent one.
   PollOutcome Step(const Info& info, const std::optional<absl::Status>& ping, const Pings& pings, Instant begin,
                    Instant end);
-  // One of kWriteRefusals as of the latest response. Empty if writes are accepted, or if that is unknown.
-  std::string_view reason() const { return reason_; }
+  // One of kWriteRefusals as of the latest response. Null if writes are accepted, or if that is unknown.
+  const Cause* reason() const { return reason_; }
   // The code with which the node has been rejecting commands while it accepted no write, or "".
   const std::string& unfamiliar_error() const { return unfamiliar_error_; }
   // Attempt::last_ok for a refusal. Too few replicas become visible only when a client writes, so earlier polls may
@@ -62,7 +59,7 @@ class WriteRefusal {
     int polls;  // That saw the count rise.
   };
 
-  std::string_view reason_;
+  const Cause* reason_ = nullptr;
   std::optional<ErrorRun> errors_;      // Unfamiliar errors since the last accepted write.
   std::string unfamiliar_error_;        // Their code, once they have persisted.
   bool has_written_ = false;            // This process has been seen to accept a write, and no such error has followed.

@@ -292,8 +292,7 @@ std::string Contradiction(const ReplicationSet& set, const Now& now) {
   const std::vector<Found> causes = CausesOf(set.Snapshot(now));
   bool blocked = false;
   for (auto& found : causes) {
-    const bool is_block = std::any_of(FailoverObstacles().begin(), FailoverObstacles().end(),
-                                      [&](auto& block) { return &block == found.cause; });
+    const bool is_block = std::ranges::count(kFailoverObstacles, found.cause) > 0;
     const bool is_outage =
         found.cause == &kNotRunning || found.cause == &kMasterUnresponsive || found.cause == &kIsReplica;
     blocked = blocked || is_block;

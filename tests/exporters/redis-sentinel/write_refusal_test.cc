@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/system/errors.h"
+#include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
 #include "tests/exporters/redis-sentinel/course.h"
 #include "tests/support/report.h"
@@ -27,8 +28,8 @@ Info Master(const std::string& more) {
 std::string ReasonOf(const std::string& more) {
   WriteRefusal refusal;
   const PollOutcome met = refusal.Step(Master(more), {}, kNoPings, At(0), At(0));
-  EXPECT_EQ(met == PollOutcome::kRefusingWork, !refusal.reason().empty()) << more;
-  return std::string(refusal.reason());
+  EXPECT_EQ(met == PollOutcome::kRefusingWork, refusal.reason() != nullptr) << more;
+  return refusal.reason() != nullptr ? std::string(refusal.reason()->name) : "";
 }
 
 TEST(WriteRefusal, ReasonsInInfoAreRecognized) {
@@ -95,7 +96,7 @@ TEST(WriteRefusal, RefusedWritesRevealTooFewReplicas) {
   EXPECT_EQ(met(2, 7, 0), PollOutcome::kWorking) << "they may be of long ago";
   EXPECT_EQ(met(1, 7, 5), PollOutcome::kWorking) << "nobody has written since";
   EXPECT_EQ(met(1, 9, 5), PollOutcome::kRefusingWork);
-  EXPECT_EQ(refusal.reason(), "replicas");
+  EXPECT_EQ(refusal.reason(), &kTooFewReplicas);
   EXPECT_EQ(met(1, 9, 5), PollOutcome::kRefusingWork) << "as long as nothing changes";
   EXPECT_EQ(met(2, 9, 5), PollOutcome::kWorking);
   EXPECT_EQ(met(2, 9, 8), PollOutcome::kWorking);
