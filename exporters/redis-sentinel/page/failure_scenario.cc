@@ -31,7 +31,7 @@ NodeSettings Scenario::SettingsOf(const std::string& node) const {
 
 std::optional<int> Scenario::RequiredReplicas(const std::string& node) const {
   // INFO counts the good replicas only while both min-replicas-to-write and min-replicas-max-lag are positive.
-  if (!set.nodes.Answer(node)->good_replicas) return 0;
+  if (!InfoOf(node).good_replicas) return 0;
   const int required = SettingsOf(node).min_replicas_to_write.value_or(set.options.min_replicas_to_write);
   return required > 0 ? std::optional(required) : std::nullopt;
 }

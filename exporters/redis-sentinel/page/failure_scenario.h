@@ -22,7 +22,9 @@ struct Scenario {
   // Why a new client or the application fails on this node or Sentinel now, or null.
   const Cause* NewClientTrouble(const std::string& server) const;
 
-  // These require that the node responds.
+  // These require that the node responds. Otherwise they may throw, which makes the forecast unknown.
+  const Info& InfoOf(const std::string& node) const { return set.nodes.all.at(node).last.value().info.value(); }
+  const Info& MasterInfo() const { return InfoOf(set.nodes.announced); }
   Instant Polled(const std::string& node) const { return set.nodes.all.at(node).end; }
   NodeSettings SettingsOf(const std::string& node) const;
   // The node's min-replicas-to-write. Absent if it is switched on and its value is unknown.

@@ -66,7 +66,7 @@ void CheckDiscovery(const Scenario& scenario, Checklist& list) {
 // Only replicas that are attached to the master itself count. A replica of a replica does not.
 void CheckMinReplicas(const Scenario& scenario, Checklist& list) {
   const std::string& name = scenario.set.nodes.announced;
-  const Info& master = *scenario.set.nodes.Answer(name);
+  const Info& master = scenario.MasterInfo();
   Instant polled = scenario.Polled(name);
   if (!master.good_replicas) return list.Met("min_replicas", "The master accepts writes without replicas.", polled);
   const auto good = static_cast<int>(*master.good_replicas);

@@ -39,10 +39,10 @@ bool HadFailover(const Scenario& scenario) {
 }
 
 // The writes that a replica lacks, in seconds.
-std::optional<double> LossOf(const WatchedNodes& nodes, const std::string& replica) {
-  const auto lag = LagOf(nodes.all.at(replica), nodes);
+std::optional<double> LossOf(const Scenario& scenario, const std::string& replica) {
+  const auto lag = LagOf(scenario.set.nodes.all.at(replica), scenario.set.nodes);
   if (!lag) return {};
-  const Info::Seconds& disconnected = nodes.Answer(replica)->link_down;
+  const Info::Seconds& disconnected = scenario.InfoOf(replica).link_down;
   return std::max(lag->seconds, disconnected ? Seconds(*disconnected) : 0);
 }
 
@@ -50,7 +50,7 @@ std::optional<double> LossOf(const WatchedNodes& nodes, const std::string& repli
 std::optional<double> FailoverLoss(const Scenario& scenario, const NodeNames& candidates) {
   std::optional<double> connected, disconnected;
   for (auto& name : candidates) {
-    const auto loss = LossOf(scenario.set.nodes, name);
+    const auto loss = LossOf(scenario, name);
     if (!loss) return {};
     if (scenario.KeepsReplicating(name))
       connected = std::min(connected.value_or(*loss), *loss);
@@ -67,7 +67,7 @@ void FailWithoutFailover(const Scenario& scenario, std::string_view name, const 
   if (replicas.empty())
     return list.Failed(name, evidence + "No replica is known to be connected.", scenario.ViewsPolled());
   list.Failed(name, evidence + "Promote " + *replicas.begin() + " manually.", scenario.ViewsPolled(), After::kByHand);
-  list.ExpectLoss(LossOf(scenario.set.nodes, *replicas.begin()));
+  list.ExpectLoss(LossOf(scenario, *replicas.begin()));
 }
 
 // The Sentinels' flags lag by down-after, but their pings show a new partition at once.
@@ -244,7 +244,7 @@ int CheckSuccessorMinReplicas(const Scenario& scenario, const NodeNames& candida
 // A node that loaded a full copy without writing it to disk may have an unrelated snapshot, or none. Its snapshot
 // counts only if it was saved while the node was known to be the master.
 std::optional<double> SnapshotAgeSeconds(const Scenario& scenario, const std::string& name) {
-  const Info& master = *scenario.set.nodes.Answer(name);
+  const Info& master = scenario.InfoOf(name);
   if (!master.server_time_microseconds || !master.rdb_last_save_unix) return {};
   // Both times are from the node's own clock.
   const double age = std::floor(static_cast<double>(*master.server_time_microseconds) / 1e6) -
@@ -258,7 +258,7 @@ std::optional<double> SnapshotAgeSeconds(const Scenario& scenario, const std::st
 // the writes that this would lose after a crash, in seconds.
 std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list) {
   const std::string& name = scenario.set.nodes.announced;
-  const Info& master = *scenario.set.nodes.Answer(name);
+  const Info& master = scenario.InfoOf(name);
   const NodeSettings settings = scenario.SettingsOf(name);
   const std::string& promised = scenario.set.options.persistence;
   auto met = [&](const std::string& evidence, double loss_seconds) {
@@ -309,7 +309,7 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
 double CheckFormerMaster(const Scenario& scenario, Checklist& list) {
   const std::string& name = scenario.set.nodes.announced;
   // With min-replicas-to-write, it accepts writes only until the Sentinels have reconfigured the other replicas.
-  if (scenario.set.nodes.Answer(name)->good_replicas) return kReconnectSeconds;
+  if (scenario.InfoOf(name).good_replicas) return kReconnectSeconds;
   if (scenario.set.options.persistence == "none") return 0;
   list.Met("former_master",
            "If " + name + " returns during the failover, it accepts and then discards up to " +
@@ -366,7 +366,7 @@ double SyncDelaySeconds(const Scenario& scenario, const NodeNames& candidates) {
   masters.insert(scenario.set.nodes.announced);
   double seconds = 0;
   for (auto& name : masters) {
-    if (!scenario.set.nodes.Answer(name)->good_replicas) continue;
+    if (!scenario.InfoOf(name).good_replicas) continue;
     const std::optional<int> reported = scenario.SettingsOf(name).sync_delay_seconds;
     seconds = std::max(seconds, reported ? *reported : Seconds(scenario.set.options.sync_delay));
   }
@@ -376,7 +376,7 @@ double SyncDelaySeconds(const Scenario& scenario, const NodeNames& candidates) {
 // The longer of two outages: the failover, and a restart that ends at about the time when the failover begins.
 double Downtime(const Scenario& scenario, int successor_requires, double sync_delay_seconds) {
   const std::string& name = scenario.set.nodes.announced;
-  const Info& master = *scenario.set.nodes.Answer(name);
+  const Info& master = scenario.InfoOf(name);
   const NodeSettings settings = scenario.SettingsOf(name);
   int parallel_syncs = INT32_MAX;
   for (auto* view : scenario.RemainingViews())
@@ -474,8 +474,7 @@ void CheckMasterFailure(const Scenario& scenario, Checklist& list) {
   if (sync_delay > kReconnectSeconds)
     summary += " After a quick restart, writes wait " + RoundedInWords(sync_delay) +
                " for a full copy to begin; repl-diskless-sync-delay 0 avoids that.";
-  if (reboot_loss > scenario.set.options.rpo_objective_seconds &&
-      scenario.set.nodes.Answer(scenario.set.nodes.announced)->aof_enabled != true)
+  if (reboot_loss > scenario.set.options.rpo_objective_seconds && scenario.MasterInfo().aof_enabled != true)
     summary += " A crash would lose the writes since the last snapshot: run BGSAVE on the master first.";
   const bool proven = !HasUnmeasuredScript(scenario);
   list.ExpectFailover(summary, proven ? std::optional(Downtime(scenario, required, sync_delay)) : std::nullopt);

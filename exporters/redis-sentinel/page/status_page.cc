@@ -298,7 +298,8 @@ std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
   if (const Cause* unfit = WhyUnfit(*info))
     return {{name}, {"Replica: " + std::string(unfit->is), true}, {""}, {"no: it would refuse writes", true}};
   if (IsForeign(set.nodes.all, name))
-    return {{name}, {"Replica of another master, " + ToText(*info->master), true}, {""}, EligibilityCell(set, name)};
+    return {
+        {name}, {"Replica of another master, " + ToText(info->master.value()), true}, {""}, EligibilityCell(set, name)};
   const auto lag = LagOf(node, set.nodes);
   return {{name},
           !info->link_up   ? ReportCell{"Replica"}

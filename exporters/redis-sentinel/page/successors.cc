@@ -148,14 +148,13 @@ std::string SettingOf(const NodeSettings& settings, const std::string& name) {
 }  // namespace
 
 ServerComparison CompareWithMaster(const Scenario& scenario, const std::string& replica) {
-  const WatchedNodes& nodes = scenario.set.nodes;
-  const std::string& master = nodes.announced;
+  const std::string& master = scenario.set.nodes.announced;
   const NodeSettings of_master = scenario.SettingsOf(master);
   const NodeSettings of_replica = scenario.SettingsOf(replica);
   return CompareServers(
-      {master, PropertiesOf(*nodes.Answer(master), of_master, of_replica)},
-      {replica, PropertiesOf(*nodes.Answer(replica), of_replica, of_master)},
-      RulesFor(*nodes.Answer(master), *nodes.Answer(replica), scenario.set.options.persistence == "none"),
+      {master, PropertiesOf(scenario.MasterInfo(), of_master, of_replica)},
+      {replica, PropertiesOf(scenario.InfoOf(replica), of_replica, of_master)},
+      RulesFor(scenario.MasterInfo(), scenario.InfoOf(replica), scenario.set.options.persistence == "none"),
       std::min(scenario.Polled(master), scenario.Polled(replica)));
 }
 
@@ -164,7 +163,7 @@ std::vector<ServerComparison> ComparisonsOf(const SetSnapshot& set) {
   if (set.options.standalone() || set.nodes.Answer(set.nodes.announced) == nullptr) return comparisons;
   const Scenario scenario{set, {}};
   for (auto& name : MemberNodes(set))
-    if (name != set.nodes.announced && scenario.KeepsReplicating(name) && set.nodes.Answer(name)->replica_priority != 0)
+    if (name != set.nodes.announced && scenario.KeepsReplicating(name) && scenario.InfoOf(name).replica_priority != 0)
       comparisons.push_back(CompareWithMaster(scenario, name));
   return comparisons;
 }
