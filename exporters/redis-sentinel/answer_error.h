@@ -32,6 +32,11 @@ bool IsUnfamiliarError(std::string_view code);
 // - FailedPrecondition: all others, such as MISCONF or READONLY. The server is running but declines this command.
 absl::Status ErrorOf(const std::string& line);
 
+// Whether the server did not respond at all.
+inline bool IsUnanswered(PollOutcome outcome) {
+  return outcome == PollOutcome::kClosed || outcome == PollOutcome::kSilent;
+}
+
 // The outcome of a poll whose session or command failed with `error`.
 PollOutcome OutcomeOf(const absl::Status& error);
 // The same for a write of the canary. It is an ordinary write, so an unfamiliar error affects clients as well.

@@ -272,6 +272,12 @@ long long ErrorCount(const Info& info, const std::string& code) {
   return found == info.errors_total->end() ? 0 : found->second;
 }
 
+long long CountedMemoryBytes(const Info& info) {
+  return info.memory_used_bytes.value_or(0) - info.memory_uncounted_bytes.value_or(0);
+}
+
+long long CountedClients(const Info& info) { return info.connected_clients.value_or(0) + info.connected_replicas.value_or(0); }
+
 // The volatile-* policies evict only keys with a time to live, so those have to be most of the data.
 bool EvictsKeys(const Info& info) {
   if (info.memory_policy.starts_with("allkeys-")) return true;

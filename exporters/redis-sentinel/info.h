@@ -123,6 +123,10 @@ std::optional<long long> KeysOf(const Info& info);
 
 // How often the node has returned an error with this code, one of kErrorKinds. 0 if it does not count them.
 long long ErrorCount(const Info& info, const std::string& code);
+// The memory that counts towards maxmemory, which excludes the buffers of replicas and of the AOF.
+long long CountedMemoryBytes(const Info& info);
+// The connections that count towards maxclients.
+long long CountedClients(const Info& info);
 // Whether reaching maxmemory costs the node keys rather than writes, as in a cache.
 bool EvictsKeys(const Info& info);
 

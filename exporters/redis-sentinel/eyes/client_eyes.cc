@@ -36,22 +36,17 @@ Batch BatchOf(const ApplicationOptions& application) {
   return {{"SELECT", std::to_string(application.database)}, application.command};
 }
 
-bool RespondsToPolls(const Deployment& deployment, const std::string& server) {
-  if (const SentinelLook* sentinel = deployment.LastSentinelPoll(server)) return sentinel->info.has_value();
-  const NodeLook* node = deployment.LastNodePoll(server);
-  return node != nullptr && node->info;
-}
-
 // With a route, the application reaches the master through that. A proxy that does not pass INFO on may have users of
 // its own, which the replicas need not know.
 bool MustServeApplication(const Deployment& deployment, const std::string& master, const std::string& node) {
   const auto set = deployment.sets().find(master);
-  const NodeLook* poll = deployment.LastNodePoll(node);
-  if (set == deployment.sets().end() || poll == nullptr || !poll->info) return false;
+  if (set == deployment.sets().end()) return false;
+  const Info* info = set->second.members().nodes.Of(node).info();
+  if (info == nullptr) return false;
   const std::optional<WriteRoute>& route = set->second.route();
   if (node == set->second.announced()) return !route;
   const bool may_be_promoted =
-      !deployment.options().standalone() && poll->info->role == Role::kReplica && poll->info->replica_priority != 0;
+      !deployment.options().standalone() && info->role == Role::kReplica && info->replica_priority != 0;
   return may_be_promoted && (!route || !route->masters_reached().empty());
 }
 
@@ -72,7 +67,7 @@ NewClientEye::NewClientEye(std::shared_ptr<DeploymentBoard> board, std::string s
     : ClientEye(std::move(board), kNewClientInterval), server_(std::move(server)), connection_(std::move(options)) {}
 
 std::optional<absl::Status> NewClientEye::Connect(const Deadline& deadline) {
-  if (!board_->With([&](const Deployment& deployment) { return RespondsToPolls(deployment, server_); })) return {};
+  if (!board_->LastPollOf(server_).responded()) return {};
   const Instant begin = Clock::now();
   const absl::Status status = StatusOfOneRun(connection_, {{"INFO", "clients"}}, deadline);
   board_->Post({{"new client " + server_, begin, Clock::now()}, NewClientLook{server_, status}});

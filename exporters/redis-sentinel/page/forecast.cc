@@ -235,8 +235,7 @@ std::vector<std::string> FailedMachinesOf(const SetSnapshot& set) {
   for (auto& name : MemberNodes(set)) {
     const std::optional<NodeLook>& poll = set.nodes.all.at(name).last;
     if (!poll || IsVouchedFor(set, name)) continue;
-    const PollOutcome outcome = poll->info ? PollOutcome::kWorking : OutcomeOf(poll->status);
-    servers.push_back({MachineOfServer(name), outcome == PollOutcome::kClosed || outcome == PollOutcome::kSilent});
+    servers.push_back({MachineOfServer(name), !poll->info && IsUnanswered(OutcomeOf(poll->status))});
   }
   for (auto& sentinel : set.expected_sentinels)
     servers.push_back({MachineOfServer(sentinel), !set.responding_sentinels.contains(sentinel)});

@@ -405,7 +405,7 @@ void CheckNewClients(const Scenario& scenario, const std::string& name, Checklis
     list.Unknown("new_clients", may_be_promoted + std::string(cause->is) + ".", std::string(cause->do_now));
   else if (cause != nullptr)
     list.Failed("new_clients", may_be_promoted + std::string(cause->is) + ".", now, After::kByHand);
-  else if (clients.IsUnanswered(name, now))
+  else if (clients.LeavesUnanswered(name, now))
     list.Unknown("new_clients", may_be_promoted + "it did not respond to a new connection.",
                  "Wait 10 s. If that does not help, check its bind, its port and its firewall.");
   else if (clients.ServesApplication(name, now))

@@ -100,8 +100,7 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
     if (card.runbook == "RedisNoMaster") card.runbook = obstacle->runbook;
   }
   // The Sentinels do not replace a master that responds but refuses writes.
-  auto node = set.nodes.all.find(set.nodes.announced);
-  const bool responds = node != set.nodes.all.end() && node->second.last && node->second.last->info;
+  const bool responds = master != set.nodes.all.end() && master->second.info() != nullptr;
   std::string advice = AdviceOf(causes);
   if (obstacle != nullptr && !obstacle->do_now.empty() && !responds) advice = obstacle->do_now;
   const bool failover_expected = obstacle == nullptr && !set.options.standalone();

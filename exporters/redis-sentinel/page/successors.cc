@@ -101,12 +101,10 @@ DifferenceRules RulesFor(const Info& master, const Info& replica, bool is_cache)
   DifferenceRules rules;
   const long long limit = replica.memory_max_bytes.value_or(0);
   const bool has_less = master.memory_max_bytes == 0 || master.memory_max_bytes > limit;
-  const long long used = master.memory_used_bytes.value_or(0) - master.memory_uncounted_bytes.value_or(0);
-  if (has_less && NearlyFills(used, limit) && !(is_cache && EvictsKeys(replica)))
+  if (has_less && NearlyFills(CountedMemoryBytes(master), limit) && !(is_cache && EvictsKeys(replica)))
     rules.rules.push_back({"maxmemory", kBreaking, "it would evict keys or refuse writes"});
   if (limit == 0) rules.rules.push_back({"maxmemory-policy", kHarmless});
-  const long long clients = master.connected_clients.value_or(0) + master.connected_replicas.value_or(0);
-  if (replica.max_clients < master.max_clients && NearlyFills(clients, replica.max_clients.value_or(0)))
+  if (replica.max_clients < master.max_clients && NearlyFills(CountedClients(master), replica.max_clients.value_or(0)))
     rules.rules.push_back({"maxclients", kBreaking, "it would refuse some of the master's clients"});
   if (!replica.good_replicas) rules.rules.push_back({"min-*-max-lag", kHarmless});
   rules.rules.insert(rules.rules.end(), std::begin(kSettingRules), std::end(kSettingRules));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
 
 using namespace std::chrono_literals;
@@ -46,8 +47,6 @@ ServiceOptions ToServiceOptions(const DeploymentOptions& options, const std::str
   }
   return service;
 }
-
-bool IsUnanswered(PollOutcome outcome) { return outcome == PollOutcome::kClosed || outcome == PollOutcome::kSilent; }
 
 Corroboration Corroborate(Instant at, const Availability::Context& context) {
   return CorroborateMaster(context.members, context.failover.state().objectively_down, at);

@@ -16,8 +16,8 @@ struct Accepted {
 
 // Absent if that poll failed.
 std::optional<Accepted> AcceptedBy(const std::string& server, const Membership& members) {
-  if (const WatchedNode& node = members.nodes.Of(server); node.last && node.last->info)
-    return Accepted{node.begin, node.last->info->connections_total};
+  if (const WatchedNode& node = members.nodes.Of(server); node.info() != nullptr)
+    return Accepted{node.begin, node.info()->connections_total};
   const auto view = members.sentinels.all().find(server);
   if (view == members.sentinels.all().end() || !view->second.responding) return {};
   return Accepted{view->second.begin, view->second.connections_total};
@@ -59,7 +59,7 @@ void NewClients::Record(const Look& poll, const std::string& server, const absl:
   if (outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError)
     check.cause = &kNewClientUnchecked;
   const std::optional<Accepted> accepted = AcceptedBy(server, members);
-  if ((outcome != PollOutcome::kClosed && outcome != PollOutcome::kSilent) || !accepted) return;
+  if (!IsUnanswered(outcome) || !accepted) return;
   const bool accepted_none = before && accepted->connections && accepted->connections == before->connections;
   check.unanswered = accepted_none ? *before : Unanswered{poll.end, accepted->connections};
   if (accepted_none && accepted->polled > before->at) check.cause = &kNotAccepting;
@@ -135,7 +135,7 @@ std::vector<NewClients::Trouble> NewClients::Troubles(Instant now) const {
   return troubles;
 }
 
-bool NewClients::IsUnanswered(const std::string& server, Instant now) const {
+bool NewClients::LeavesUnanswered(const std::string& server, Instant now) const {
   const auto check = servers_.find(server);
   return check != servers_.end() && check->second.unanswered && now - check->second.at <= stale_after_;
 }

@@ -43,7 +43,7 @@ class NewClients {
   std::vector<Trouble> Troubles(Instant now) const;
 
   // Whether the latest new client of a server got no response, although its regular polls do.
-  bool IsUnanswered(const std::string& server, Instant now) const;
+  bool LeavesUnanswered(const std::string& server, Instant now) const;
   // Whether the application's latest login and command succeeded on this node.
   bool ServesApplication(const std::string& node, Instant now) const;
 

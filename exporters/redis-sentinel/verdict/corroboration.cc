@@ -96,8 +96,8 @@ Result ClassifyPoll(const Membership& members, const std::string& node, PollOutc
   if (members.nodes.Of(node).reached) return Classify(outcome, {.reached = true});
   if (members.standalone) {
     const bool has_replica = std::ranges::any_of(members.nodes.all(), [](auto& item) {
-      const std::optional<NodeLook>& poll = item.second.last;
-      return poll && poll->info && poll->info->link_up == true;
+      const Info* info = item.second.info();
+      return info != nullptr && info->link_up == true;
     });
     return Classify(outcome, {.reached = false, .called_healthy = has_replica});
   }

@@ -201,8 +201,8 @@ void Deployment::KeepSets(Wanted wanted) {
 }
 
 bool Deployment::Answers(const std::string& sentinel) const {
-  const SentinelLook* poll = LastSentinelPoll(sentinel);
-  return poll != nullptr && poll->info;
+  auto seen = looks_.find(sentinel);
+  return seen != looks_.end() && seen->second.Last()->info;
 }
 
 // Names under which the same run id answers are one Sentinel's: of two seeds, or of a seed and the
@@ -304,17 +304,6 @@ std::string Deployment::MasterOf(const std::string& node) const {
   for (auto& [name, set] : sets_)
     if (set.members().nodes.all().contains(node)) return name;
   return "";
-}
-
-const NodeLook* Deployment::LastNodePoll(const std::string& node) const {
-  for (auto& [name, set] : sets_)
-    if (const std::optional<NodeLook>& poll = set.members().nodes.Of(node).last) return &*poll;
-  return nullptr;
-}
-
-const SentinelLook* Deployment::LastSentinelPoll(const std::string& sentinel) const {
-  auto seen = looks_.find(sentinel);
-  return seen == looks_.end() ? nullptr : seen->second.Last();
 }
 
 std::vector<const Service*> Deployment::Services() const {

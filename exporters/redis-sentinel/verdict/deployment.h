@@ -39,9 +39,6 @@ class Deployment final : public ServiceVerdict {
   std::string AnnouncedMaster(const std::string& name) const;  // where clients are sent, or ""
   std::string ServerOf(const std::string& name) const;  // process and history there, "" if not known
   std::string MasterOf(const std::string& node) const;  // the first that knows it, or ""
-  // The last poll of a server, or null if it has not been polled.
-  const NodeLook* LastNodePoll(const std::string& node) const;
-  const SentinelLook* LastSentinelPoll(const std::string& sentinel) const;
   const std::map<std::string, ReplicationSet>& sets() const { return sets_; }
   // Leaves in `monitored`, the masters of a Sentinel, those to ask it for: of the allow-list, or as
   // many as can be watched. Returns how many there are too many.
@@ -82,13 +79,15 @@ class Deployment final : public ServiceVerdict {
 };
 
 // Keeps the result of each server's last poll apart from the verdict. When a machine with many servers fails, hundreds of
-// polls queue for the verdict's lock, and /probe must not wait behind them.
+// polls queue for the verdict's lock, and /probe and new clients must not wait behind them.
 class DeploymentBoard final : public Board<Deployment> {
  public:
   struct LastPoll {
     absl::Status failure = {};              // OK if the server responded, or has not been polled.
     std::vector<std::string> masters = {};  // Those about which a Sentinel was asked.
     Instant at{};
+
+    bool responded() const { return at != Instant() && failure.ok(); }
   };
 
   using Board::Board;

@@ -70,7 +70,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (info->role == Role::kReplica && info->replica_read_only == false) return &kWritableReplica;
   if (info->role == Role::kReplica && node.read_only_errors.Lasted(nodes.now.at) >= kClientsFollowWithin)
     return &kWritesToReplica;
-  const long long clients = info->connected_clients.value_or(0) + info->connected_replicas.value_or(0);
+  const long long clients = CountedClients(*info);
   // Short connections fill the table between two polls. Protected mode is counted as a rejection as well.
   const bool rejects = node.rejected_connections.Rises(nodes.now.at) >= kRepeated;
   return info->max_clients > 0 && clients >= (rejects ? *info->max_clients / 2 : *info->max_clients) ? &kTooManyClients

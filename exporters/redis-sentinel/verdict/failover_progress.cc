@@ -12,7 +12,7 @@ constexpr Duration kMaxEventSkew = 1s;  // Events of different Sentinels may arr
 bool AllReplicasRespond(const Membership& members, Instant now) {
   return std::ranges::all_of(members.nodes.all(), [&](auto& item) {
     auto& [name, node] = item;
-    const bool responds = node.last && node.last->info && now - node.end <= members.nodes.stale_after();
+    const bool responds = node.info() != nullptr && now - node.end <= members.nodes.stale_after();
     return responds || name == members.master();
   });
 }

@@ -40,8 +40,8 @@ bool IsKnown(const NodesByName& nodes, const std::string& node) { return !RunIdO
 
 bool IsForeign(const NodesByName& nodes, const std::string& name) {
   auto node = nodes.find(name);
-  if (node == nodes.end() || !node->second.last || !node->second.last->info) return false;
-  const Info& info = *node->second.last->info;
+  if (node == nodes.end() || node->second.info() == nullptr) return false;
+  const Info& info = *node->second.info();
   const Lineage& lineage = node->second.lineage;
   if (info.role == Role::kReplica) return lineage.replaced;
   return info.role == Role::kMaster && lineage.run_id != info.run_id && (!lineage.was_announced || lineage.replaced);
@@ -64,7 +64,7 @@ void NodeRegistry::List(const HostPort& address, const std::string& run_id, Inst
 }
 
 void NodeRegistry::MarkReplaced(const std::set<std::string>& expected) {
-  for (auto& [name, node] : nodes_) node.was_replaced = !expected.contains(name) && !(node.last && node.last->info);
+  for (auto& [name, node] : nodes_) node.was_replaced = !expected.contains(name) && node.info() == nullptr;
 }
 
 std::vector<std::string> NodeRegistry::DropUnlisted(const std::string& master, Instant now) {

@@ -9,7 +9,7 @@ namespace {
 // The master's offsets from before the poll of the replica began. Empty if the replica has another replication ID, or
 // if the master was not polled recently.
 std::deque<WriteMark> WrittenBefore(const WatchedNode& replica, const WatchedNode& master, Duration max_age) {
-  if (master.marks.replication_id != replica.last->info->replication_id) return {};
+  if (master.marks.replication_id != replica.info()->replication_id) return {};
   std::deque<WriteMark> marks = master.marks.marks;
   while (!marks.empty() && marks.back().end > replica.begin) marks.pop_back();
   if (!marks.empty() && replica.begin - marks.back().end > max_age) return {};
@@ -20,9 +20,9 @@ std::deque<WriteMark> WrittenBefore(const WatchedNode& replica, const WatchedNod
 
 std::optional<ReplicaLag> LagOf(const WatchedNode& replica, const WatchedNodes& nodes) {
   auto master = nodes.all.find(nodes.announced);
-  if (master == nodes.all.end() || !replica.last || !replica.last->info || replica.last->info->role != Role::kReplica)
+  if (master == nodes.all.end() || replica.info() == nullptr || replica.info()->role != Role::kReplica)
     return std::nullopt;
-  auto& offset = replica.last->info->offset_bytes;
+  auto& offset = replica.info()->offset_bytes;
   auto marks = offset ? WrittenBefore(replica, master->second, nodes.patience) : std::deque<WriteMark>();
   if (marks.empty()) return std::nullopt;
   auto first = std::find_if(marks.begin(), marks.end(), [&](const WriteMark& m) { return m.offset_bytes > *offset; });

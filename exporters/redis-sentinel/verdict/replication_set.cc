@@ -8,15 +8,12 @@
 
 namespace {
 
-bool HasReached(PollOutcome outcome) {
-  return outcome != PollOutcome::kClosed && outcome != PollOutcome::kSilent && outcome != PollOutcome::kLocalError;
-}
+bool HasReached(PollOutcome outcome) { return !IsUnanswered(outcome) && outcome != PollOutcome::kLocalError; }
 
 SentinelRegistry::Absence AbsenceIn(const SentinelLook& look) {
   using enum SentinelRegistry::Absence;
   if (look.status.ok()) return look.unwatched == 0 ? kNotMonitoring : kUnknown;
-  const PollOutcome outcome = OutcomeOf(look.status);
-  return outcome == PollOutcome::kClosed || outcome == PollOutcome::kSilent ? kUnreachable : kUnknown;
+  return IsUnanswered(OutcomeOf(look.status)) ? kUnreachable : kUnknown;
 }
 
 NodeRegistry::Standing StandingOf(const Membership& members, const std::string& node, Instant now) {
@@ -224,9 +221,8 @@ void ReplicationSet::FollowRoles(Instant at, const Now& now) {
   const auto change = NewMaster(members_, service().open_outage().has_value(), last_holder, at);
   if (change && !last_holder.empty()) {
     // A former master that responds was demoted on purpose.
-    const std::optional<NodeLook>& former = members_.nodes.Of(announced()).last;
     FailoverProgress::State progress;
-    progress.requested = former && former->info;
+    progress.requested = members_.nodes.Of(announced()).info() != nullptr;
     ChangeMaster(*change, progress, now);
   } else if (change) {
     members_.announcement.Rename(change->to);  // No master has been seen yet, so none is replaced.

@@ -48,10 +48,8 @@ std::set<std::string> SetSize::StaleEntries(const Membership& members, int expec
     for (auto& replica : view->reported.replicas)
       if (replica.address.port != 0) (replica.flags.s_down ? down : up).insert(ToText(replica.address));
   std::vector<std::string> stale;
-  for (auto& name : down) {
-    const std::optional<NodeLook>& poll = members.nodes.Of(name).last;
-    if (!up.contains(name) && !(poll && poll->info)) stale.push_back(name);
-  }
+  for (auto& name : down)
+    if (!up.contains(name) && members.nodes.Of(name).info() == nullptr) stale.push_back(name);
   std::ranges::stable_sort(stale, {}, [&](auto& name) { return members.nodes.Of(name).answered; });
   return {stale.begin(), stale.begin() + std::min<std::ptrdiff_t>(surplus, std::ssize(stale))};
 }

@@ -4,10 +4,7 @@
 
 namespace {
 
-// Null if the latest poll failed.
-const Info* InfoOf(const WatchedNode& node) { return node.last && node.last->info ? &*node.last->info : nullptr; }
-
-bool HasRole(const WatchedNode& node, Role role) { return InfoOf(node) != nullptr && InfoOf(node)->role == role; }
+bool HasRole(const WatchedNode& node, Role role) { return node.info() != nullptr && node.info()->role == role; }
 
 bool AllPolled(const NodesByName& nodes) {
   return std::ranges::all_of(nodes, [](auto& item) { return item.second.last.has_value(); });
@@ -31,7 +28,7 @@ void ListServers(const DeploymentOptions& options, Instant at, Membership& membe
   if (any_expanded) return nodes.MarkReplaced(expected);
   if (options.servers.size() != 1) return;
   const std::string source = ToText(options.servers.front());
-  const Info* info = InfoOf(nodes.Of(source));
+  const Info* info = nodes.Of(source).info();
   if (info == nullptr) return;
   auto list = [&](const HostPort& address) {
     // Another host's loopback address would lead the exporter to its own host.
@@ -47,7 +44,7 @@ std::optional<MasterChange> NewMaster(const Membership& members, bool master_is_
   const WatchedNode& former = members.nodes.Of(members.master());
   const bool vacant = members.master().empty()
                           ? AllPolled(nodes)
-                          : HasRole(former, Role::kReplica) || (master_is_down && InfoOf(former) == nullptr);
+                          : HasRole(former, Role::kReplica) || (master_is_down && former.info() == nullptr);
   if (!vacant) return {};
   // Until a master has been seen, there is no history by which a node could be foreign.
   const bool has_history = !former.marks.marks.empty();

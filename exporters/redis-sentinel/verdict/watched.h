@@ -82,6 +82,9 @@ struct WatchedNode {
   std::optional<Instant> lost_data;         // When it was last found to have lost data.
   RisingCounter rejected_connections{std::chrono::seconds(10)}, rejected_logins{std::chrono::seconds(10)};
   RisingCounter read_only_errors{std::chrono::seconds(30)}, full_copies{std::chrono::minutes(5)};
+
+  // The response to the latest poll, however old that is. Null if it failed.
+  const Info* info() const { return last && last->info ? &*last->info : nullptr; }
 };
 
 // Whether `info` comes from another process than the node's previous response.
@@ -110,8 +113,6 @@ struct WatchedNodes {
 
   const Info* Answer(const std::string& name) const {  // null: it does not answer
     auto node = all.find(name);
-    const bool answers = node != all.end() && node->second.last && node->second.last->info &&
-                         now.at - node->second.end <= patience;
-    return answers ? &*node->second.last->info : nullptr;
+    return node != all.end() && now.at - node->second.end <= patience ? node->second.info() : nullptr;
   }
 };

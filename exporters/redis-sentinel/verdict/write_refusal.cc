@@ -12,12 +12,10 @@ namespace {
 // Unfamiliar errors count once they have continued for kErrorsPersist, and until they have stopped for kErrorsEnded.
 constexpr Duration kErrorsPersist = 3s, kErrorsEnded = 15s;
 
-// The limit excludes the buffers of replicas and of the AOF. Redis evicts keys before it refuses writes, but the
-// volatile-* policies can evict only keys with a time to live.
+// Redis evicts keys before it refuses writes, but the volatile-* policies can evict only keys with a time to live.
 bool IsOutOfMemory(const Info& info) {
   const long long limit = info.memory_max_bytes.value_or(0);
-  const long long used = info.memory_used_bytes.value_or(0) - info.memory_uncounted_bytes.value_or(0);
-  if (limit == 0 || used <= limit) return false;
+  if (limit == 0 || CountedMemoryBytes(info) <= limit) return false;
   if (info.memory_policy == "noeviction") return true;
   return info.memory_policy.starts_with("volatile-") && info.databases &&
          std::all_of(info.databases->begin(), info.databases->end(),
@@ -27,9 +25,8 @@ bool IsOutOfMemory(const Info& info) {
 // The command that is rejected counts towards the limit itself, so a poll often finds the node just below it.
 bool IsAlmostOutOfMemory(const Info& info) {
   constexpr double kAlmost = 0.97;
-  const long long used = info.memory_used_bytes.value_or(0) - info.memory_uncounted_bytes.value_or(0);
   return info.memory_max_bytes > 0 &&
-         static_cast<double>(used) >= kAlmost * static_cast<double>(*info.memory_max_bytes);
+         static_cast<double>(CountedMemoryBytes(info)) >= kAlmost * static_cast<double>(*info.memory_max_bytes);
 }
 
 }  // namespace
