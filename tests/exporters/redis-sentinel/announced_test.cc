@@ -14,13 +14,13 @@ TEST(Announced, AllIsWell) {
   EXPECT_EQ(c.Value("ha_service_up"), 1);
   EXPECT_EQ(c.service().holder(), k1);
   EXPECT_EQ(c.LastKind(), "");
-  EXPECT_EQ(c.deployment().pace(), Pace::kCalm);
+  EXPECT_EQ(c.deployment.pace(), Pace::kCalm);
 }
 
 TEST(Announced, OneFailedLookIsNoOutage) {
   Course c;
   c.Step(NodeFailed(5, 5.01, k1));
-  EXPECT_EQ(c.deployment().pace(), Pace::kFast);
+  EXPECT_EQ(c.deployment.pace(), Pace::kFast);
   c.Looks(5.2, MasterInfo(), ReplicaInfo());
   EXPECT_EQ(c.Value("ha_short_failures_total"), 1);
   EXPECT_EQ(c.Value("ha_outages_total"), 0);
@@ -90,7 +90,7 @@ TEST(Announced, OneSentinelThatFindsTheMasterDownForHours) {
       view.master.flags.s_down = s == kS1;
       c.Step(SentinelEvidence(at, at + 0.01, s, {view}));
     }
-    EXPECT_EQ(c.deployment().pace() == Pace::kFast, at < 65) << at;
+    EXPECT_EQ(c.deployment.pace() == Pace::kFast, at < 65) << at;
   }
 }
 

@@ -43,11 +43,7 @@ TEST(ChangeFigures, WhatMakesNoSenseIsUnknown) {
     EXPECT_EQ(PageOf(Read(text)), PageOf({})) << text;
 }
 
-Deployment After(const std::vector<RedisEvidence>& all) {
-  Deployment d(OneDeployment());
-  Step(d, all);
-  return d;
-}
+Deployment After(const std::vector<RedisEvidence>& all) { return Replay(all).deployment; }
 
 // To the millisecond and to a thousandth of a write: the file is no more exact than a millionth.
 std::string ChangeOn(const Deployment& d, double at) {

@@ -18,7 +18,7 @@ const absl::Status kTimeout = absl::DeadlineExceededError("timed out");
 const absl::Status kExpired = WithFault(absl::PermissionDeniedError("tls"), NetworkFault::kCertificateExpired);
 
 // Three nodes and their Sentinels, each of which is polled once a second. A test changes what they report.
-class Clients : public testing::Test {
+class Clients : public testing::Test, protected Replay {
  protected:
   // Lets time pass. `each_second` runs after the regular polls.
   void Run(
@@ -39,10 +39,9 @@ class Clients : public testing::Test {
       each_second();
     }
   }
-  void Step(const RedisEvidence& evidence) { deployment.Step(evidence, NowAt(EndOf(evidence))); }
   template <class Seen>
   void Post(Seen seen) {
-    Step({{"client", At(second + 0.5), At(second + 0.51)}, std::move(seen)});
+    Step(RedisEvidence{{"client", At(second + 0.5), At(second + 0.51)}, std::move(seen)});
   }
   void Configure(const std::function<void(DeploymentOptions&)>& change) {
     DeploymentOptions options = deployment.options();
@@ -54,15 +53,11 @@ class Clients : public testing::Test {
   }
   void WithoutSentinels() {
     sentinels.clear();
-    Configure([](auto& options) {
-      options.sentinels.clear();
-      options.servers = {Address(k1)};
-      options.masters = {"mymaster"};
-    });
+    deployment.Configure(WithoutSentinel({k1}));
   }
 
-  double Value(const std::string& name, const std::string& service = "redis") const {
-    return ValueOf(deployment, second + 0.9, name + "{service=\"" + service + "\",scope=\"mymaster\"}");
+  double Value(const std::string& name, const std::string& of = "redis") const {
+    return ValueOf(deployment, second + 0.9, name + "{service=\"" + of + "\",scope=\"mymaster\"}");
   }
   // Such as "10.88.0.11:6379 no_room", joined by commas.
   std::string Causes() const {
@@ -76,7 +71,6 @@ class Clients : public testing::Test {
   Report Status() const { return DescribeDeployment(deployment, NowAt(second + 0.9)).at(0); }
   Info& master() { return *nodes.at(k1); }
 
-  Deployment deployment{OneDeployment()};
   int second = 0;
   bool renames = false;
   std::vector<std::string> sentinels = {kS1, kS2, kS3};
@@ -387,7 +381,7 @@ TEST_F(RemovedMaster, IsRetiredIfItsServersStop) {
   RunRemoved(25);
   StopServers();
   RunRemoved(30);
-  EXPECT_FALSE(deployment.sets().at("mymaster").service().open_outage());
+  EXPECT_FALSE(service().open_outage());
   RunRemoved(10);
   EXPECT_TRUE(deployment.sets().empty());
 }
@@ -456,7 +450,7 @@ TEST_F(KnownCauses, AScriptThatOnlyOtherClientsWereToldOf) {
   nodes[k1] = healthy;
   master().busy_errors_total = ParseInfo("# Errorstats\nerrorstat_BUSY:count=3")->busy_errors_total;
   Run(5);
-  EXPECT_NE(deployment.sets().at("mymaster").service().outages().at(0).cause.find("a script"), std::string::npos);
+  EXPECT_NE(service().outages().at(0).cause.find("a script"), std::string::npos);
 }
 
 TEST_F(KnownCauses, EachOutageKeepsOnlyItsOwnCause) {
@@ -468,7 +462,7 @@ TEST_F(KnownCauses, EachOutageKeepsOnlyItsOwnCause) {
   Run(10);
   nodes[k1] = healthy;
   Run(5);
-  const auto& outages = deployment.sets().at("mymaster").service().outages();
+  const auto& outages = service().outages();
   ASSERT_EQ(outages.size(), 2u);
   EXPECT_NE(outages[0].cause.find("maxclients"), std::string::npos);
   EXPECT_EQ(outages[1].cause, "");

@@ -2,24 +2,18 @@
 // An invented course of events: one master, two of its nodes, three Sentinels, all well for 5 s.
 #include <string>
 
-#include "tests/exporters/redis-sentinel/replay.h"
+#include "tests/exporters/redis-sentinel/deployed.h"
 
-inline const std::string kRedis = "{service=\"redis\",scope=\"mymaster\"}";
 inline const std::string kMaster = "master mymaster 10.88.0.11 6379";
 inline const std::string kPromoted = "slave 10.88.0.12:6379 10.88.0.12 6379 @ mymaster 10.88.0.11 6379";
 inline const std::string kSwitch = "mymaster 10.88.0.11 6379 10.88.0.12 6379";
 
-class Course {
- public:
+struct Course : Replay {
   Course() {
     Views(0, k1);
     for (double t = 0.5; t < 5; ++t) Looks(t, MasterInfo(), ReplicaInfo());
   }
-  void Step(const RedisEvidence& e) { d_.Step(e, NowAt(end_ = EndOf(e))); }
-  void Views(double at, const std::string& master, long long epoch = 0) {
-    for (auto& s : {kS1, kS2, kS3})
-      Step(SentinelEvidence(at, at + 0.01, s, {ViewOf(s, master, epoch)}));
-  }
+  void Views(double at, const std::string& master, long long epoch = 0) { Step(AllSentinels(at, master, epoch)); }
   // The Sentinels lost their connection to the master, too.
   void Disconnected(double at) {
     for (auto& s : {kS1, kS2, kS3}) {
@@ -38,18 +32,8 @@ class Course {
   void Event(double at, const std::string& name, const std::string& text, bool late = false) {
     Step(EventEvidence(at - 0.1, at, kS1, name, text, late));
   }
-  const Service& service() const { return d_.sets().at("mymaster").service(); }
-  std::string LastKind() const {
-    return service().failovers().empty() ? "" : service().failovers().back().kind;
-  }
-  double Value(const std::string& name) const { return ValueOf(d_, end_, name + kRedis); }
+  std::string LastKind() const { return failover().kind; }
   double Incidents(const std::string& kind) const {
-    return ValueOf(d_, end_, "redis_sentinel_incidents_total{master_name=\"mymaster\",kind=\"" +
-                                 kind + "\"}");
+    return Value("redis_sentinel_incidents_total", "{master_name=\"mymaster\",kind=\"" + kind + "\"}");
   }
-  const Deployment& deployment() const { return d_; }
-
- private:
-  Deployment d_{OneDeployment()};
-  double end_ = 0;
 };

@@ -5,8 +5,6 @@
 
 #include "tests/exporters/redis-sentinel/replay.h"
 
-inline const std::string kName = "{master_name=\"mymaster\"}";
-
 inline std::vector<RedisEvidence> AllSentinels(double at, const std::string& master,
                                                long long epoch = 0) {
   std::vector<RedisEvidence> all;

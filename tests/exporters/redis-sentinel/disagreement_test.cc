@@ -22,12 +22,7 @@ double SecondsOf(const std::vector<Named>& looks) {
   return disagreement.seconds();
 }
 
-double SecondsAfter(const std::string& timeline) {
-  Deployment deployment(OneDeployment());
-  auto all = Timeline(timeline);
-  for (auto& e : all) deployment.Step(e, NowAt(EndOf(e)));
-  return ValueOf(deployment, EndOf(all.back()), kSeconds + "{master_name=\"mymaster\"}");
-}
+double SecondsAfter(const std::string& timeline) { return Replay(Timeline(timeline)).Value(kSeconds, kName); }
 
 // From the change on one side of the cut, 3.17 s, to the news on the other, 12.19 s.
 TEST(Disagreement, NetworkCut) { EXPECT_NEAR(SecondsAfter("partition"), 9.02, 0.5); }

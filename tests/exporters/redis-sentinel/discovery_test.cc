@@ -3,12 +3,10 @@
 
 #include <gtest/gtest.h>
 
-#include "exporters/redis-sentinel/eyes/client_eyes.h"
 #include "tests/exporters/redis-sentinel/deployed.h"
 
 namespace discovery_test {
 
-const std::string kOfMine = "{service=\"redis\",scope=\"mymaster\"}";
 const std::string kAnswering = "redis_sentinel_answering_sentinels{deployment=\"sessions\"}";
 
 TEST(Discovery, FindsAllFromOneSeed) {
@@ -203,11 +201,11 @@ TEST(Discovery, ANewProcessKnowsItsMastersBeforeAnySentinelAnswers) {
 
   Deployment later(OneDeployment());
   ASSERT_TRUE(later.Restore(d.Save(NowAt(2)), NowAt(10)).ok());
-  EXPECT_EQ(ValueOf(later, 10, "ha_look_interval_seconds" + kOfMine), 1);
+  EXPECT_EQ(ValueOf(later, 10, "ha_look_interval_seconds" + kRedis), 1);
   EXPECT_TRUE(std::isnan(ValueOf(later, 10, kAnswering))) << "not asked yet";
   EXPECT_TRUE(std::isnan(Possible(later, 10)));
   Step(later, {SentinelFailed(11, 11.5, kS1)});
-  EXPECT_TRUE(std::isnan(ValueOf(later, 12, "ha_service_up" + kOfMine)));
+  EXPECT_TRUE(std::isnan(ValueOf(later, 12, "ha_service_up" + kRedis)));
   EXPECT_EQ(ValueOf(later, 12, kAnswering), 0);
   EXPECT_EQ(Blocked(later, 12), "no_sentinel");
   EXPECT_EQ(ValueOf(later, 12, "redis_sentinel_reachable_sentinels" + kName), 0);

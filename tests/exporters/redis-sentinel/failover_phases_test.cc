@@ -9,8 +9,6 @@
 
 namespace failover_phases_test {
 
-const std::string k1 = kNodes[0], k2 = kNodes[1];
-const std::string kS1 = "10.88.0.11:26379", kS2 = "10.88.0.12:26379";
 const std::string kOld = "master mymaster 10.88.0.11 6379";
 const std::string kNew = "slave 10.88.0.12:6379 10.88.0.12 6379 @ mymaster 10.88.0.11 6379";
 
@@ -20,11 +18,7 @@ double PhaseOf(const Deployment& deployment, const std::string& phase) {
                      phase + "\"}");
 }
 
-Deployment After(const std::vector<RedisEvidence>& all) {
-  Deployment deployment(OneDeployment());
-  for (auto& e : all) deployment.Step(e, NowAt(EndOf(e)));
-  return deployment;
-}
+Deployment After(const std::vector<RedisEvidence>& all) { return Replay(all).deployment; }
 
 struct Event {
   double at;

@@ -20,7 +20,7 @@ RedisEvidence Other(double at, const std::string& sentinel) {
 }
 
 double Mismatch(const Course& c, double at) {
-  return ValueOf(c.deployment(), at, "redis_sentinel_config_mismatch{master_name=\"mymaster\",key=\"deployment\"}");
+  return ValueOf(c.deployment, at, "redis_sentinel_config_mismatch{master_name=\"mymaster\",key=\"deployment\"}");
 }
 
 void Live(Course& c, double from, double until, bool fails) {
@@ -43,8 +43,8 @@ TEST(ForeignSentinels, AreASplitBrainButDoNotChangeTheMaster) {
   EXPECT_EQ(c.Value("ha_split_brain"), 1);
   EXPECT_NEAR(c.Value("ha_split_brain_seconds_total"), 50, 1);
   EXPECT_EQ(c.Value("ha_service_up"), 1);
-  EXPECT_EQ(ValueOf(c.deployment(), 60, "redis_sentinel_master_addresses{master_name=\"mymaster\"}"), 2);
-  const ReportCard card = DescribeDeployment(c.deployment(), NowAt(60)).at(0).now;
+  EXPECT_EQ(ValueOf(c.deployment, 60, "redis_sentinel_master_addresses{master_name=\"mymaster\"}"), 2);
+  const ReportCard card = DescribeDeployment(c.deployment, NowAt(60)).at(0).now;
   EXPECT_EQ(card.title, "Redis mymaster has several masters");
   EXPECT_TRUE(card.rows.at(0).second.starts_with(kB1));
   EXPECT_EQ(Mismatch(c, 60), 1);
@@ -66,10 +66,10 @@ TEST(ForeignSentinels, AreFoundBehindAConfiguredName) {
     c.Step({{"name", At(5), At(5)}, NameLook{Address(kS1), std::move(addresses), true}});
   };
   resolves_to({Address(kT1).host, Address(kT2).host});
-  EXPECT_TRUE(c.deployment().sentinels().contains(kT1));
-  EXPECT_EQ(c.deployment().SeedOf(kT1), kS1);
+  EXPECT_TRUE(c.deployment.sentinels().contains(kT1));
+  EXPECT_EQ(c.deployment.SeedOf(kT1), kS1);
   resolves_to({});
-  EXPECT_FALSE(c.deployment().sentinels().contains(kT1));
+  EXPECT_FALSE(c.deployment.sentinels().contains(kT1));
 }
 
 // A healthy foreign deployment neither ends nor hides an outage.
@@ -92,7 +92,7 @@ TEST(ForeignSentinels, CompleteReplacementIsNotForeign) {
     c.Step(NodeEvidence(t, t + 0.1, kB1, MasterInfo(9000, "b")));
     for (auto& sentinel : {kT1, kT2}) c.Step(Other(t + 0.2, sentinel));
   }
-  EXPECT_EQ(c.deployment().AnnouncedMaster("mymaster"), kB1);
+  EXPECT_EQ(c.deployment.AnnouncedMaster("mymaster"), kB1);
   EXPECT_EQ(c.Value("ha_service_up"), 1);
 }
 

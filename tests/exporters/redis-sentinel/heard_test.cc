@@ -9,9 +9,6 @@
 
 namespace heard_test {
 
-const std::string kS1 = "10.88.0.11:26379";
-const std::string k1 = "10.88.0.11:6379";
-
 double Events(const Deployment& d, double at, const std::string& event) {
   return ValueOf(d, at, "redis_sentinel_events_total{sentinel=\"" + kS1 + "\",event=\"" + event +
                             "\"}");

@@ -29,10 +29,7 @@ class Hurried : public testing::Test {
     Samples page, own;
     EXPECT_FALSE(eye.Collect(Deadline::In(time), own).ok());
     board_->Show(Now::Read(), page);
-    std::istringstream lines(RenderPage({&page}, Format::kText));
-    for (std::string line; std::getline(lines, line);)
-      if (line.starts_with(series + " ")) return std::stod(line.substr(series.size() + 1));
-    return std::nan("");
+    return ValueIn(page, series);
   }
 
   Peer peer_{[](const Socket& s) { AwaitClose(s); }};

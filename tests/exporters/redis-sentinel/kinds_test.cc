@@ -84,7 +84,7 @@ TEST(Kinds, TheSameMasterByANewerConfigurationAfterARestart) {
   before.Views(5, k1, 3);
   for (long long epoch : {3, 5}) {
     Deployment d(OneDeployment());
-    ASSERT_TRUE(d.Restore(before.deployment().Save(NowAt(6)), NowAt(100)).ok());
+    ASSERT_TRUE(d.Restore(before.deployment.Save(NowAt(6)), NowAt(100)).ok());
     Views(d, 100, k1, epoch);
     auto& failovers = d.sets().at("mymaster").service().failovers();
     ASSERT_EQ(failovers.size(), epoch == 5 ? 1u : 0u);
@@ -97,7 +97,7 @@ TEST(Kinds, TheSameMasterByANewerConfigurationAfterAnEventThatCameFirst) {
   Course before;
   before.Views(5, k1, 3);
   Deployment d(OneDeployment());
-  ASSERT_TRUE(d.Restore(before.deployment().Save(NowAt(6)), NowAt(100)).ok());
+  ASSERT_TRUE(d.Restore(before.deployment.Save(NowAt(6)), NowAt(100)).ok());
   d.Step(EventEvidence(100, 100.1, kS1, "+switch-master", kSwitchBack), NowAt(100.1));
   Views(d, 103, k1, 7);
   auto& failovers = d.sets().at("mymaster").service().failovers();
@@ -111,7 +111,7 @@ TEST(Kinds, BackWhileNobodyWatchedCountsOnce) {
   Course c;
   c.Views(5, k1, 3);
   c.Event(6, "+switch-master", kSwitch);
-  const std::string facts = c.deployment().Save(NowAt(6.5));
+  const std::string facts = c.deployment.Save(NowAt(6.5));
   c.Views(40, k1, 5);
   Deployment d(OneDeployment());
   ASSERT_TRUE(d.Restore(facts, NowAt(100)).ok());
@@ -144,7 +144,7 @@ TEST(Kinds, ConfigurationsThatAreCountedAnew) {
   Course before;
   before.Views(5, k1, 7);
   Deployment d(OneDeployment());
-  ASSERT_TRUE(d.Restore(before.deployment().Save(NowAt(6)), NowAt(100)).ok());
+  ASSERT_TRUE(d.Restore(before.deployment.Save(NowAt(6)), NowAt(100)).ok());
   for (double at : {100, 105})
     d.Step(SentinelEvidence(at, at + 0.1, kS1, {ViewOf(kS1, k1, 5)}), NowAt(at + 0.1));
   Views(d, 140, k1, 7);
@@ -173,7 +173,7 @@ TEST(Kinds, WhatSentinelsTakeBackIsForgotten) {
   say(aborted, 15, true, false);
   aborted.Views(15.5, k2, 1);
   EXPECT_EQ(aborted.LastKind(), "failover");
-  EXPECT_LT(ValueOf(aborted.deployment(), 16,
+  EXPECT_LT(ValueOf(aborted.deployment, 16,
                     "redis_sentinel_last_failover_unreachable_high_seconds{master_name=\"mymaster\"}"),
             5);
   Course heard;  // by one, while the others looked before that

@@ -28,6 +28,14 @@ inline DeploymentOptions OneDeployment() {
 
 inline HostPort Address(const std::string& text) { return *ParseHostPort(text); }
 
+inline DeploymentOptions WithoutSentinel(const std::vector<std::string>& servers) {
+  DeploymentOptions options = OneDeployment();
+  options.sentinels.clear();
+  options.masters = {"mymaster"};
+  for (auto& server : servers) options.servers.push_back(Address(server));
+  return options;
+}
+
 // Each node is a process of its own, unless a test says otherwise.
 inline std::string RunOf(const std::string& node) { return "run of " + node; }
 
@@ -54,6 +62,11 @@ inline Info ReplicaInfo(long long offset = 1000, const std::string& id = "a",
   Info info = MasterInfo(offset, id, run_id);
   info.role = Role::kReplica;
   info.link_up = true;
+  return info;
+}
+inline Info ReplicaOf(const std::string& master, long long offset = 1000) {
+  Info info = ReplicaInfo(offset);
+  info.master = Address(master);
   return info;
 }
 inline RedisEvidence EventEvidence(double begin, double end, const std::string& sentinel,
@@ -156,12 +169,45 @@ inline std::vector<RedisEvidence> Timeline(const std::string& name) {
   return all;
 }
 
-// The page's value of a series, as "name{labels}"; NaN if it is not there.
-inline double ValueOf(const Deployment& deployment, double at, const std::string& series) {
-  Samples samples;
-  ExportDeployment(deployment, NowAt(at), samples);
+// The value of a series, given as "name{labels}". NaN if it is absent.
+inline double ValueIn(const Samples& samples, const std::string& series) {
   std::istringstream page(RenderPage({&samples}, Format::kText));
   for (std::string line; std::getline(page, line);)
     if (line.starts_with(series + " ")) return std::stod(line.substr(series.size() + 1));
   return std::nan("");
 }
+inline double ValueOf(const Deployment& deployment, double at, const std::string& series) {
+  Samples samples;
+  ExportDeployment(deployment, NowAt(at), samples);
+  return ValueIn(samples, series);
+}
+
+inline const std::string kRedis = R"({service="redis",scope="mymaster"})", kName = R"({master_name="mymaster"})";
+
+// A deployment whose clock follows the evidence that it receives.
+struct Replay {
+  explicit Replay(const DeploymentOptions& options = OneDeployment()) : deployment(options) {}
+  explicit Replay(const std::vector<RedisEvidence>& all) : Replay() { Step(all); }
+
+  void Step(const RedisEvidence& e) { deployment.Step(e, NowAt(end = EndOf(e))); }
+  void Step(const std::vector<RedisEvidence>& all) {
+    for (auto& e : all) Step(e);
+  }
+  // Only the state file survives. The new process has the same options.
+  void RestartExporter() {
+    const std::string saved = deployment.Save(NowAt(end));
+    deployment = Deployment(deployment.options());
+    EXPECT_TRUE(deployment.Restore(saved, NowAt(end)).ok());
+  }
+
+  double Value(const std::string& name, const std::string& labels = kRedis) const {
+    return ValueOf(deployment, end, name + labels);
+  }
+  Report Status() const { return DescribeDeployment(deployment, NowAt(end)).at(0); }
+  const Service& service() const { return deployment.sets().at("mymaster").service(); }
+  OutageFact outage() const { return service().outages().empty() ? OutageFact() : service().outages().back(); }
+  FailoverFact failover() const { return service().failovers().empty() ? FailoverFact() : service().failovers().back(); }
+
+  Deployment deployment;
+  double end = 0;
+};

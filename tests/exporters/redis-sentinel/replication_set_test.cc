@@ -9,29 +9,6 @@
 
 namespace replication_set_test {
 
-const std::string k1 = "10.88.0.11:6379", k2 = "10.88.0.12:6379", k3 = "10.88.0.13:6379";
-const std::string kRedis = "{service=\"redis\",scope=\"mymaster\"}";
-
-struct Replay {
-  Deployment deployment{OneDeployment()};
-  double end = 0;
-
-  explicit Replay(const std::vector<RedisEvidence>& all) { Step(all); }
-  void Step(const std::vector<RedisEvidence>& all) {
-    for (auto& e : all) deployment.Step(e, NowAt(end = EndOf(e)));
-  }
-  double Value(const std::string& name, const std::string& labels = kRedis) const {
-    return ValueOf(deployment, end, name + labels);
-  }
-  const Service& service() const { return deployment.sets().at("mymaster").service(); }
-  OutageFact outage() const {
-    return service().outages().empty() ? OutageFact() : service().outages().back();
-  }
-  FailoverFact failover() const {
-    return service().failovers().empty() ? FailoverFact() : service().failovers().back();
-  }
-};
-
 void ExpectOutage(const Replay& r, double truth) {
   ASSERT_EQ(r.service().outages().size(), 1u);
   OutageFact f = r.outage();
@@ -44,7 +21,7 @@ void ExpectOutage(const Replay& r, double truth) {
 // Restarted at once, so that nobody takes over: since Redis 7 it says where the snapshot ended that it loaded.
 TEST(Restart, FromAnOlderSnapshotLosesWrites) {
   for (double saved : {10.0, 4.0}) {
-    Replay r({});
+    Replay r;
     for (double t = 0.5; t < 20; ++t) {
       for (std::string s : {"10.88.0.11:26379", "10.88.0.12:26379", "10.88.0.13:26379"})
         r.Step({SentinelEvidence(t - 0.1, t - 0.09, s, {ViewOf(s, k1)})});
@@ -123,7 +100,7 @@ TEST(Recorded, KilledMasterOfWhichAnotherReplicaTakesOver) {
 // two others would have done.
 TEST(Recorded, OneSentinelInTilt) {
   auto all = Timeline("tilt");
-  Replay r({});
+  Replay r;
   bool missed = false, possible = true;
   for (auto& e : all) {
     r.Step({e});

@@ -42,7 +42,7 @@ TEST(SameServer, SecondNameIsNeitherASplitBrainNorAFailover) {
     EXPECT_EQ(c.LastKind(), "") << name;
     EXPECT_EQ(c.service().holder(), k1) << name;
     // Clients that are sent to 127.0.0.1 reach their own machine.
-    EXPECT_EQ(ValueOf(c.deployment(), 30, "redis_sentinel_master_addresses{master_name=\"mymaster\"}"),
+    EXPECT_EQ(ValueOf(c.deployment, 30, "redis_sentinel_master_addresses{master_name=\"mymaster\"}"),
               name == kLocal ? 2 : 1);
   }
 }
@@ -53,7 +53,7 @@ TEST(SameServer, AllSentinelsChangeTheName) {
   for (auto& s : {kS1, kS2, kS3}) c.Step(SentinelEvidence(10, 10.01, s, {Called(kName, s)}));
   EXPECT_EQ(c.LastKind(), "");
   EXPECT_EQ(c.service().holder(), kName);
-  EXPECT_EQ(c.deployment().AnnouncedMaster("mymaster"), kName);
+  EXPECT_EQ(c.deployment.AnnouncedMaster("mymaster"), kName);
 }
 
 TEST(SameServer, FailoverReportedUnderTwoNamesCountsOnce) {
@@ -162,7 +162,7 @@ TEST(SameServer, PartitionedSentinelAddsNoFailovers) {
   Course before;
   before.Views(5, k1);
   Deployment d(OneDeployment());
-  ASSERT_TRUE(d.Restore(before.deployment().Save(NowAt(6)), NowAt(8)).ok());
+  ASSERT_TRUE(d.Restore(before.deployment.Save(NowAt(6)), NowAt(8)).ok());
   auto step = [&](const RedisEvidence& e) { d.Step(e, NowAt(EndOf(e))); };
   step(EventEvidence(8, 8.4, kS2, "+switch-master", kSwitch));
   for (double t = 8.5; t < 20; ++t) {

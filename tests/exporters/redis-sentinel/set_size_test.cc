@@ -6,39 +6,37 @@
 namespace set_size_test {
 
 // A deployment whose master is k1. Replicas are named by the last byte of their address.
-class Replicas {
+class Replicas : Replay {
  public:
-  explicit Replicas(int expected = 0) : deployment_(Options(expected)) {}
+  explicit Replicas(int expected = 0) : Replay(Options(expected)) {}
 
   // The Sentinels list these replicas for the next five seconds.
   Replicas& List(const std::set<int>& up, const std::set<int>& down) {
     for (int second = 0; second < 5; ++second) {
-      ++now_;
+      ++end;
       for (auto& sentinel : {kS1, kS2, kS3}) {
         MasterView view = ViewOf(sentinel, k1);
         view.replicas.clear();
         for (int host : up) view.replicas.push_back(Entry(host, false));
         for (int host : down) view.replicas.push_back(Entry(host, true));
-        Step(deployment_, {SentinelEvidence(now_, now_, sentinel, {view})});
+        Step(SentinelEvidence(end, end, sentinel, {view}));
       }
-      Step(deployment_, {NodeEvidence(now_, now_, k1, MasterInfo())});
-      for (int host : up) Step(deployment_, {NodeEvidence(now_, now_, Name(host), ReplicaInfo())});
-      for (int host : down) Step(deployment_, {NodeFailed(now_, now_, Name(host))});
+      Step(NodeEvidence(end, end, k1, MasterInfo()));
+      for (int host : up) Step(NodeEvidence(end, end, Name(host), ReplicaInfo()));
+      for (int host : down) Step(NodeFailed(end, end, Name(host)));
     }
     return *this;
   }
   Replicas& RestartExporter() {
-    const std::string saved = deployment_.Save(NowAt(now_));
-    deployment_ = Deployment(OneDeployment());
-    EXPECT_TRUE(deployment_.Restore(saved, NowAt(now_)).ok());
+    Replay::RestartExporter();
     return *this;
   }
-  double Known() const { return ValueOf(deployment_, now_, "redis_sentinel_known_replicas" + kName); }
-  std::string Runbook() const { return DescribeDeployment(deployment_, NowAt(now_)).at(0).now.runbook; }
+  double Known() const { return Value("redis_sentinel_known_replicas", kName); }
+  std::string Runbook() const { return Status().now.runbook; }
   // The replicas and the number of Sentinels that /discovery lists.
   std::pair<std::set<std::string>, int> Targets() const {
     std::pair<std::set<std::string>, int> targets;
-    for (auto& server : deployment_.discovered().all()) {
+    for (auto& server : deployment.discovered().all()) {
       targets.second += server.group.empty();
       if (!server.group.empty() && server.name != k1) targets.first.insert(server.name);
     }
@@ -60,9 +58,6 @@ class Replicas {
     replica.flags.s_down = down;
     return replica;
   }
-
-  Deployment deployment_;
-  double now_ = 0;
 };
 
 TEST(SetSize, RollingRestartWithNewAddressesLeavesNoReplicaMissing) {

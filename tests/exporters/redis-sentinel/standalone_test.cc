@@ -12,46 +12,26 @@ namespace standalone_test {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-DeploymentOptions Options(const std::vector<std::string>& servers) {
-  DeploymentOptions options = OneDeployment();
-  options.sentinels.clear();
-  options.masters = {"mymaster"};
-  for (auto& server : servers) options.servers.push_back(Address(server));
-  return options;
-}
-
-struct Servers {
-  explicit Servers(const std::vector<std::string>& servers) : deployment(Options(servers)) {}
+struct Servers : Replay {
+  explicit Servers(const std::vector<std::string>& servers) : Replay(WithoutSentinel(servers)) {}
 
   // Polls each known node for six seconds. Those that are missing from `running` refuse the connection.
   void Run(const std::map<std::string, Info>& running) {
     for (int second = 0; second < 6; ++second) {
-      ++now;
+      ++end;
       for (auto& node : std::set(deployment.nodes())) {
-        const double begin = now;
-        now += 0.01;
-        Step(deployment, {running.contains(node) ? NodeEvidence(begin, now, node, running.at(node))
-                                                 : NodeFailed(begin, now, node)});
+        const double begin = end;
+        end += 0.01;
+        Step(running.contains(node) ? NodeEvidence(begin, end, node, running.at(node)) : NodeFailed(begin, end, node));
       }
     }
   }
-  double Up() const { return ValueOf(deployment, now, R"(ha_service_up{service="redis",scope="mymaster"})"); }
-  Report Page() const { return DescribeDeployment(deployment, NowAt(now)).at(0); }
-  const Service& service() const { return deployment.sets().at("mymaster").service(); }
-
-  Deployment deployment;
-  double now = 0;
+  double Up() const { return Value("ha_service_up"); }
 };
 
 Info MasterOf(const std::string& replica) {
   Info info = MasterInfo();
   info.replicas = {{Address(replica), 1000, 0}};
-  return info;
-}
-
-Info ReplicaOf(const std::string& master) {
-  Info info = ReplicaInfo();
-  info.master = Address(master);
   return info;
 }
 
@@ -66,15 +46,15 @@ TEST(Standalone, SingleServerIsHealthyWithoutFailover) {
   Servers servers({k1});
   servers.Run({{k1, MasterInfo()}});
   EXPECT_EQ(servers.Up(), 1);
-  const Report page = servers.Page();
+  const Report page = servers.Status();
   EXPECT_EQ(page.now.grade, Grade::kGood);
   EXPECT_THAT(page.now.lead, HasSubstr("no automatic failover"));
   EXPECT_EQ(page.next.title, "");
   EXPECT_EQ(page.forecasts.at(0).after, After::kDown);
   // These two series would raise permanent alerts.
-  EXPECT_TRUE(std::isnan(Possible(servers.deployment, servers.now)));
+  EXPECT_TRUE(std::isnan(Possible(servers.deployment, servers.end)));
   EXPECT_TRUE(std::isnan(
-      ValueOf(servers.deployment, servers.now, R"(redis_sentinel_answering_sentinels{deployment="sessions"})")));
+      ValueOf(servers.deployment, servers.end, R"(redis_sentinel_answering_sentinels{deployment="sessions"})")));
 }
 
 TEST(Standalone, MeasuresOutagesIncludingOneAtTheStart) {
@@ -83,7 +63,7 @@ TEST(Standalone, MeasuresOutagesIncludingOneAtTheStart) {
   EXPECT_EQ(servers.Up(), 0);
   servers.Run({{k1, MasterInfo()}});
   servers.Run({});
-  EXPECT_EQ(servers.Page().now.runbook, "RedisNoMaster");
+  EXPECT_EQ(servers.Status().now.runbook, "RedisNoMaster");
   servers.Run({{k1, MasterInfo(1000, "b", "restarted")}});
   EXPECT_EQ(servers.Up(), 1);
   ASSERT_EQ(servers.service().outages().size(), 2u);
@@ -97,9 +77,9 @@ TEST(Standalone, DiscoversTheReplicasOrTheMasterOfOneServer) {
     servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
     EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k1, k2));
     EXPECT_EQ(servers.service().holder(), k1);
-    EXPECT_EQ(ValueOf(servers.deployment, servers.now, "redis_sentinel_known_replicas" + kName), 1);
-    EXPECT_EQ(servers.Page().forecasts.at(0).after, After::kByHand);
-    EXPECT_EQ(servers.Page().forecasts.at(1).after, After::kWorks);
+    EXPECT_EQ(ValueOf(servers.deployment, servers.end, "redis_sentinel_known_replicas" + kName), 1);
+    EXPECT_EQ(servers.Status().forecasts.at(0).after, After::kByHand);
+    EXPECT_EQ(servers.Status().forecasts.at(1).after, After::kWorks);
   }
 }
 
@@ -126,7 +106,7 @@ TEST(Standalone, FollowsAManualPromotion) {
 TEST(Standalone, UnrelatedServerDoesNotHideAnOutage) {
   Servers servers({k1, k2});
   servers.Run({{k1, MasterInfo()}, {k2, MasterInfo(5, "other")}});
-  EXPECT_EQ(servers.Page().now.grade, Grade::kWarn);
+  EXPECT_EQ(servers.Status().now.grade, Grade::kWarn);
   servers.Run({{k2, MasterInfo(5, "other")}});
   EXPECT_EQ(servers.Up(), 0);
 }
@@ -135,7 +115,7 @@ TEST(Standalone, ReloadLetsGoOfARemovedServer) {
   Servers servers({k1});
   const std::map<std::string, Info> running = {{k1, MasterInfo()}, {k2, MasterInfo(5, "other")}};
   servers.Run(running);
-  servers.deployment.Configure(Options({k2}));
+  servers.deployment.Configure(WithoutSentinel({k2}));
   servers.Run(running);
   EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k2));
   EXPECT_EQ(servers.service().holder(), k2);
@@ -150,7 +130,7 @@ TEST(Standalone, AReplicaThatIsDownRemainsATargetAfterARestart) {
   Servers before({k1});
   before.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
   Servers after({k1});
-  ASSERT_TRUE(after.deployment.Restore(before.deployment.Save(NowAt(before.now)), NowAt(0)).ok());
+  ASSERT_TRUE(after.deployment.Restore(before.deployment.Save(NowAt(before.end)), NowAt(0)).ok());
   after.Run({{k1, MasterInfo()}});
   EXPECT_THAT(after.deployment.discovered().all(), ElementsAre(DiscoveredServers::Server{"mymaster", k2, k2}));
 }
@@ -161,7 +141,7 @@ void Resolve(Servers& servers, const std::optional<std::vector<std::string>>& no
   NameLook look{Address(kPods), nodes, true};
   if (nodes)
     for (std::string& node : *look.addresses) node = Address(node).host;
-  Step(servers.deployment, {{{"name", At(servers.now), At(servers.now)}, look}});
+  Step(servers.deployment, {{{"name", At(servers.end), At(servers.end)}, look}});
 }
 
 TEST(Standalone, NameOfSeveralNodesStandsForThemWithoutAFailover) {
@@ -169,7 +149,7 @@ TEST(Standalone, NameOfSeveralNodesStandsForThemWithoutAFailover) {
   servers.Run({{kPods, MasterInfo()}});
   Resolve(servers, {{k1, k2}});
   servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
-  servers.deployment.Configure(Options({kPods}));
+  servers.deployment.Configure(WithoutSentinel({kPods}));
   EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k1, k2));
   EXPECT_EQ(servers.deployment.ServerNameOf(k2), "pods");
   EXPECT_EQ(servers.service().holder(), k1);
@@ -218,7 +198,7 @@ TEST(Standalone, SilentMasterIsUnknownWhileTheResolverFails) {
   Resolve(servers, {{k1, k2}});
   servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
   Resolve(servers, std::nullopt);
-  for (double t = servers.now + 1; t < 20; ++t)
+  for (double t = servers.end + 1; t < 20; ++t)
     Step(servers.deployment, {NodeFailed(t, t + 0.5, k1, absl::DeadlineExceededError("no response"))});
   EXPECT_FALSE(servers.service().open_outage());
 }

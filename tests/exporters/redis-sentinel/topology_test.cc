@@ -7,14 +7,7 @@
 
 namespace topology_test {
 
-const std::string k1 = kNodes[0], k2 = kNodes[1], k3 = kNodes[2];
-const std::string kS1 = "10.88.0.11:26379", kS2 = "10.88.0.12:26379", kS3 = "10.88.0.13:26379";
-
-struct Set {
-  Deployment deployment{OneDeployment()};
-  double now = 0;
-
-  void Step(const RedisEvidence& e) { deployment.Step(e, NowAt(now = EndOf(e))); }
+struct Set : Replay {
   void Sentinel(double at, const std::string& s, MasterView view) {
     Step(SentinelEvidence(at, at + 0.01, s, {std::move(view)}));
   }
@@ -22,19 +15,13 @@ struct Set {
     Step(NodeEvidence(at, at + 0.01, node, std::move(info)));
   }
   double Value(const std::string& name) const {
-    return ValueOf(deployment, now, "redis_sentinel_" + name + "{master_name=\"mymaster\"}");
+    return ValueOf(deployment, end, "redis_sentinel_" + name + "{master_name=\"mymaster\"}");
   }
   double Value(const std::string& name, const std::string& node) const {
-    return ValueOf(deployment, now, "redis_sentinel_" + name +
+    return ValueOf(deployment, end, "redis_sentinel_" + name +
                                         "{master_name=\"mymaster\",node=\"" + node + "\"}");
   }
 };
-
-Info Following(const std::string& master, long long offset = 1000) {
-  Info info = ReplicaInfo(offset);
-  info.master = Address(master);
-  return info;
-}
 
 // As `s` sees it, with the third host gone.
 MasterView WithoutThird(const std::string& s) {
@@ -70,7 +57,7 @@ TEST(Lists, WhoAnswersUsIsNoGhost) {
   Set set;
   for (auto& s : {kS1, kS2}) set.Sentinel(0, s, WithoutThird(s));
   set.Sentinel(0, kS3, ViewOf(kS3, k1));
-  set.Node(0.1, k3, Following(k1));
+  set.Node(0.1, k3, ReplicaOf(k1));
   EXPECT_EQ(set.Value("ghost_sentinels"), 0);
   EXPECT_EQ(set.Value("ghost_replicas"), 0);
 }
@@ -100,13 +87,13 @@ TEST(Loop, NodesThatFollowEachOther) {
   for (auto& s : {kS1, kS2}) set.Sentinel(0, s, ViewOf(s, k1));
   EXPECT_TRUE(std::isnan(set.Value("replication_loop")));
   set.Node(0.1, k1, MasterInfo());
-  set.Node(0.1, k2, Following(k1));
-  set.Node(0.1, k3, Following(k2));  // a chain is no circle
+  set.Node(0.1, k2, ReplicaOf(k1));
+  set.Node(0.1, k3, ReplicaOf(k2));  // a chain is no circle
   EXPECT_EQ(set.Value("replication_loop"), 0);
-  set.Node(0.2, k2, Following(k3));
+  set.Node(0.2, k2, ReplicaOf(k3));
   EXPECT_EQ(set.Value("replication_loop"), 1);
-  set.Node(0.3, k2, Following(k2));
-  set.Node(0.3, k3, Following(k1));
+  set.Node(0.3, k2, ReplicaOf(k2));
+  set.Node(0.3, k3, ReplicaOf(k1));
   EXPECT_EQ(set.Value("replication_loop"), 1) << "itself";
 }
 
@@ -114,13 +101,13 @@ TEST(Lag, IsWhatWasWrittenBeforeTheReplicaWasLookedAt) {
   Set set;
   for (auto& s : {kS1, kS2}) set.Sentinel(0, s, ViewOf(s, k1));
   for (int i = 0; i < 10; ++i) set.Node(i, k1, MasterInfo(1000 + 100 * i));
-  set.Node(9.5, k2, Following(k1, 1900));
+  set.Node(9.5, k2, ReplicaOf(k1, 1900));
   EXPECT_EQ(set.Value("replication_lag_bytes", k2), 0);
   EXPECT_EQ(set.Value("replication_lag_seconds", k2), 0);
-  set.Node(9.6, k2, Following(k1, 1450));  // what was there at 5.01 s has not come
+  set.Node(9.6, k2, ReplicaOf(k1, 1450));  // what was there at 5.01 s has not come
   EXPECT_EQ(set.Value("replication_lag_bytes", k2), 450);
   EXPECT_NEAR(set.Value("replication_lag_seconds", k2), 4.59, 1e-6);
-  Info other = Following(k1, 1450);
+  Info other = ReplicaOf(k1, 1450);
   other.replication_id = "b";
   set.Node(9.7, k2, other);
   EXPECT_TRUE(std::isnan(set.Value("replication_lag_seconds", k2))) << "another history";
@@ -151,7 +138,7 @@ TEST(Backlog, LastsAsLongAsThePaceOfWritingAllows) {
 TEST(Replicas, TellSinceWhenTheyAreAlone) {
   Set set;
   for (auto& s : {kS1, kS2}) set.Sentinel(0, s, ViewOf(s, k1));
-  Info replica = Following(k1);
+  Info replica = ReplicaOf(k1);
   replica.link_up = false;
   replica.link_down = std::chrono::seconds(7);
   replica.sync_in_progress = true;

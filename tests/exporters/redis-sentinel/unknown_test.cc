@@ -11,10 +11,7 @@
 namespace unknown_test {
 
 // The first ten seconds of an exporter: three Sentinels report `view`, and each poll of the master ends like `look`.
-struct FromTheStart {
-  Deployment d{OneDeployment()};
-  double end = 0;
-
+struct FromTheStart : Replay {
   void Live(double from, const NodeLook& look, std::function<void(MasterView&)> change = {}) {
     for (double t = from; t < from + 10; t += 0.5) {
       for (auto& s : {kS1, kS2, kS3}) {
@@ -25,8 +22,6 @@ struct FromTheStart {
       Step({{"redis " + k1, At(t + 0.1), At(t + 0.2)}, look});
     }
   }
-  void Step(const RedisEvidence& e) { d.Step(e, NowAt(end = EndOf(e))); }
-  double Value(const std::string& name) const { return ValueOf(d, end, name + kRedis); }
 };
 
 NodeLook Failed(const absl::Status& status) { return {k1, status, {}, false, {}}; }
@@ -75,7 +70,7 @@ TEST(Unknown, BlockedPathIsNotAnOutage) {
     c.Live(10, Failed(status));
     EXPECT_TRUE(std::isnan(c.Value("ha_service_up"))) << status;
     EXPECT_EQ(c.Value("ha_outages_total"), 0) << status;
-    const ReportCard now = DescribeDeployment(c.d, NowAt(c.end)).at(0).now;
+    const ReportCard now = DescribeDeployment(c.deployment, NowAt(c.end)).at(0).now;
     EXPECT_NE(now.rows.at(0).second.find("the path is blocked"), std::string::npos);
     c.Live(20, Failed(status),
            [&](MasterView& view) { view.master.last_ok_ping = Milliseconds(std::lround(1000 * (c.end - 20))); });
@@ -99,7 +94,7 @@ TEST(Unknown, MasterThatTheSentinelsCannotReachIsDown) {
 TEST(Unknown, ReloadForgetsThatAnAddressWasReachable) {
   FromTheStart c;
   c.Live(0, Answered(MasterInfo()));
-  c.d.Configure(OneDeployment());
+  c.deployment.Configure(OneDeployment());
   c.Live(10, Failed(kReset));
   EXPECT_TRUE(std::isnan(c.Value("ha_service_up")));
   EXPECT_EQ(c.Value("ha_outages_total"), 0);

@@ -25,11 +25,7 @@ const absl::Status kDenied = absl::PermissionDeniedError("NOPERM");
 double Value(const WriteCanary& canary, const std::string& name) {
   Samples samples;
   canary.Show(std::chrono::seconds(1), samples);
-  std::istringstream page(RenderPage({&samples}, Format::kText));
-  for (std::string line; std::getline(page, line);)
-    if (line.starts_with("redis_sentinel_canary_" + name + " "))
-      return std::stod(line.substr(line.rfind(' ')));
-  return std::nan("");
+  return ValueIn(samples, "redis_sentinel_canary_" + name);
 }
 
 TEST(WriteCanary, WhatAClientLivesThrough) {

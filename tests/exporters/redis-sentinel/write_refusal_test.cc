@@ -118,8 +118,8 @@ TEST(Writability, MasterThatRefusesAllWritesIsDown) {
   Live(c, 5, 10, master, ReplicaInfo());
   EXPECT_EQ(c.Value("ha_service_up"), 0);
   EXPECT_NEAR(c.Value("ha_open_outage_start_timestamp_seconds"), kOrigin + 4.8, 0.3);
-  EXPECT_EQ(ValueOf(c.deployment(), 10, kWhy + "replicas\"}"), 1);
-  EXPECT_EQ(ValueOf(c.deployment(), 10, kWhy + "rdb\"}"), 0);
+  EXPECT_EQ(ValueOf(c.deployment, 10, kWhy + "replicas\"}"), 1);
+  EXPECT_EQ(ValueOf(c.deployment, 10, kWhy + "rdb\"}"), 0);
 }
 
 // Two replicas are required. One is lost at 8 s, and the first write is refused at 15 s.
@@ -163,7 +163,7 @@ TEST(Writability, AFailedSaveIsAnOutageIfTheSentinelsAreRefused) {
     EXPECT_EQ(c.Value("ha_outages_total"), refused);
     if (!refused) continue;
     EXPECT_NEAR(c.Value("ha_open_outage_start_timestamp_seconds"), kOrigin + 5.5, 1);
-    EXPECT_EQ(ValueOf(c.deployment(), 12, kWhy + "rdb\"}"), 1);
+    EXPECT_EQ(ValueOf(c.deployment, 12, kWhy + "rdb\"}"), 1);
   }
 }
 
@@ -296,7 +296,7 @@ TEST(Writability, MasterThatOnlyReturnsUnfamiliarErrorsIsNotUp) {
 TEST(Writability, StatusPageNamesTheUnfamiliarError) {
   Course c;
   UpAfter(c, [](int t) { return Counts("FROZEN", t, 7); });
-  const ReportCard card = DescribeDeployment(c.deployment(), NowAt(25)).at(0).now;
+  const ReportCard card = DescribeDeployment(c.deployment, NowAt(25)).at(0).now;
   EXPECT_EQ(RowOf(card, "Last poll"), "The count of FROZEN errors is rising.");
 }
 
