@@ -12,7 +12,6 @@
 #include "exporters/postgres-ha/eyes/haproxy_eye.h"
 #include "exporters/postgres-ha/eyes/http_access.h"
 #include "exporters/postgres-ha/eyes/patroni_eye.h"
-#include "exporters/postgres-ha/eyes/pooler_eye.h"
 #include "exporters/postgres-ha/eyes/postgres_eye.h"
 #include "exporters/postgres-ha/eyes/route_eye.h"
 #include "exporters/postgres-ha/eyes/store_eye.h"

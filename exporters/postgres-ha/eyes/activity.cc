@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/eyes/show_details.h"
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 
 #include <cmath>
 #include <map>

@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/eyes/pooler_eye.h"
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 
 #include <algorithm>
 #include <span>

@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 #include "exporters/postgres-ha/eyes/show_details.h"
 
 using namespace std::chrono_literals;

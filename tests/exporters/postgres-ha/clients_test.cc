@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/postgres-ha/eyes/pooler_eye.h"
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 #include "exporters/postgres-ha/eyes/show_details.h"
 #include "tests/exporters/postgres-ha/recorded_answers.h"
 #include "tests/exporters/postgres-ha/replay.h"

@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "common/endpoint/machines.h"
+#include "exporters/postgres-ha/eyes/client_eyes.h"
 #include "exporters/postgres-ha/eyes/etcd_answers.h"
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
 #include "exporters/postgres-ha/eyes/patroni_config.h"
-#include "exporters/postgres-ha/eyes/pooler_eye.h"
 #include "exporters/postgres-ha/eyes/store_eye.h"
 #include "exporters/postgres-ha/synchronous_standbys.h"
 #include "tests/exporters/postgres-ha/replay.h"
