@@ -16,7 +16,6 @@
 #include "exporters/postgres-ha/eyes/route_eye.h"
 #include "exporters/postgres-ha/eyes/store_eye.h"
 #include "exporters/postgres-ha/page/page.h"
-#include "exporters/postgres-ha/probe/prober.h"
 
 namespace {
 
@@ -180,34 +179,6 @@ std::vector<Target> TargetsOf(const BoardPointer& board) {
     AddApplication(board, d, targets);
     AddAnchors(board, d, targets);
     return targets;
-  });
-}
-
-std::vector<ProbeTarget> ProbesOf(const BoardPointer& board) {
-  return board->With([&](const DataSet& d) {
-    // A server that was restored from the state file is no member yet, but needs a label of its own.
-    Members servers = d.members().all();
-    std::set<MemberId> discovered;
-    for (auto& server : d.discovered().all()) {
-      const MemberId id{server.group, server.name};
-      const HostPort address = ParseHostPort(server.address).value_or(HostPort());
-      if (d.options().Site(id.site) == nullptr) continue;
-      if (servers[id].address.host.empty()) servers[id].address = {address.host, address.port};
-      discovered.insert(id);
-    }
-    std::vector<ProbeTarget> probes;
-    for (auto& [id, server] : servers) {
-      if (!server.address.configured && !discovered.contains(id)) continue;
-      const std::string label = LabelOf(servers, id);
-      ProbeTarget& probe = probes.emplace_back();
-      probe.name = d.options().name + "/" + label;
-      probe.labels = {{"pg_cluster", d.options().name}, {"target_site", id.site}, {"member", label}};
-      for (auto& given : d.options().Site(id.site)->labels) probe.labels.push_back(given);
-      const ConnectionOptions& login = d.options().Site(id.site)->connection;
-      probe.Make<PostgresProber>(board, id, At(login, server.address),
-                                 d.options().table_databases);
-    }
-    return probes;
   });
 }
 

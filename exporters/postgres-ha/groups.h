@@ -12,6 +12,10 @@ std::shared_ptr<DataSetBoard> MakeBoard(DataSetOptions options);
 // The configuration as groups to watch: one for each data set, with eyes on every member as far as
 // they are known, and on the routes, proxies, stores and anchors that are configured. A data set
 // that is running already keeps its board.
-std::vector<CoverageGap> CoverageGapsOf(const ClusterSnapshot& cluster);
-
 absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<Group>& running);
+
+// The targets of /probe: the configured members, and those that were discovered.
+std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board);
+
+// What --check-config=connect suggests.
+std::vector<CoverageGap> CoverageGapsOf(const ClusterSnapshot& cluster);

@@ -1,6 +1,15 @@
-#include "exporters/postgres-ha/probe/prober.h"
+// Serves /probe for the members of a data set.
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
 
 #include "common/endpoint/host_port.h"
+#include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/groups.h"
+#include "exporters/postgres-ha/probe/database_sizes.h"
+#include "exporters/postgres-ha/probe/standard_series.h"
+#include "exporters/postgres-ha/probe/table_statistics.h"
 
 namespace {
 
@@ -52,7 +61,51 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunWithTimeouts(Connection& co
   return wanted;
 }
 
-}  // namespace
+// Each member has a session of its own, so that a slow statistics query never delays a poll. The
+// session is opened at the first request, and only while the polls find the server up.
+//
+// All statistics take one round trip. A second one follows when database sizes are due.
+class PostgresProber : public Prober {
+ public:
+  PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
+                 std::vector<std::string> table_databases);
+  absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
+
+ private:
+  // What the polls know about the server.
+  struct Polled {
+    absl::Status status = {};  // An error if they find it down.
+    int version = 0;
+    double start_unix_seconds = 0;
+    bool is_member = true;  // A server that only the state file names is not polled.
+  };
+  // The results of the first round trip.
+  struct Results {
+    double start_unix_seconds = 0;
+    double server_unix_seconds = 0;
+    int version = 0;
+    absl::StatusOr<Rows> databases;
+    std::map<const StatisticsQuery*, absl::StatusOr<Rows>> statistics;
+  };
+
+  Polled ReadPolls() const;
+  absl::StatusOr<Results> Query(int version, const Deadline& deadline);
+  absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
+  absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
+  absl::Status AddTables(const Deadline& deadline, ProbePage& out);
+  absl::Status AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
+
+  const std::shared_ptr<DataSetBoard> board_;
+  const MemberId member_;
+  const std::string address_;
+  const ConnectionOptions options_;
+  TableStatistics tables_;
+  Connection connection_;
+  bool has_monitor_ = true;        // Whether the role had pg_monitor at the last request.
+  double start_unix_seconds_ = 0;  // Identifies the server that `sizes_` and `tables_` describe.
+  DatabaseSizes sizes_;
+  double requests_ = 0;
+};
 
 PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
                                std::vector<std::string> table_databases)
@@ -205,4 +258,33 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   out.Add(kProbeDuration, Seconds(Clock::now() - begin));
   // A limit is only logged. Common rules page for an error, and this one may never go away.
   return status.ok() ? tables_.CheckLimits(Clock::now()) : status;
+}
+
+}  // namespace
+
+std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board) {
+  return board->With([&](const DataSet& d) {
+    // A server that was restored from the state file is no member yet, but needs a label of its own.
+    Members servers = d.members().all();
+    std::set<MemberId> discovered;
+    for (auto& server : d.discovered().all()) {
+      const MemberId id{server.group, server.name};
+      const HostPort address = ParseHostPort(server.address).value_or(HostPort());
+      if (d.options().Site(id.site) == nullptr) continue;
+      if (servers[id].address.host.empty()) servers[id].address = {address.host, address.port};
+      discovered.insert(id);
+    }
+    std::vector<ProbeTarget> probes;
+    for (auto& [id, server] : servers) {
+      if (!server.address.configured && !discovered.contains(id)) continue;
+      const std::string label = LabelOf(servers, id);
+      ProbeTarget& probe = probes.emplace_back();
+      probe.name = d.options().name + "/" + label;
+      probe.labels = {{"pg_cluster", d.options().name}, {"target_site", id.site}, {"member", label}};
+      for (auto& given : d.options().Site(id.site)->labels) probe.labels.push_back(given);
+      const ConnectionOptions& login = d.options().Site(id.site)->connection;
+      probe.Make<PostgresProber>(board, id, At(login, server.address), d.options().table_databases);
+    }
+    return probes;
+  });
 }
