@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/page/show_objectives.h"
+#include "exporters/postgres-ha/page/show_parts.h"
 
 #include "common/metric_table.h"
 
@@ -34,16 +34,14 @@ const MetricTable<Objectives, 1> kObjectives({"pg_cluster"}, {
 
 }  // namespace
 
-void ShowObjectives(const DataSetOptions& options, Samples& out) {
+void ShowObjectives(const ClusterSnapshot& cluster, Samples& out) {
+  const DataSetOptions& options = cluster.options;
   kObjectives.Add(out, {options.name}, options.objectives);
   std::optional<Duration> failover_time;
-  for (auto& site : options.sites) failover_time = std::max(failover_time, site.failover_time);
-  if (failover_time) out.Add(kFailoverTime, {options.name}, Seconds(*failover_time));
-}
-
-void ShowExpectedMembers(const DataSetOptions& options, const std::map<std::string, int>& known, Samples& out) {
   for (auto& site : options.sites) {
-    auto count = known.find(site.name);
-    out.Add(kExpectedMembers, {options.name, site.name}, site.expected_members.value_or(count == known.end() ? 0 : count->second));
+    failover_time = std::max(failover_time, site.failover_time);
+    const auto known = std::ranges::count_if(cluster.members, [&](auto& m) { return m.id.site == site.name && !m.retired; });
+    out.Add(kExpectedMembers, {options.name, site.name}, site.expected_members.value_or(static_cast<int>(known)));
   }
+  if (failover_time) out.Add(kFailoverTime, {options.name}, Seconds(*failover_time));
 }

@@ -18,3 +18,5 @@ void ShowHaproxies(const std::string& cluster, const std::vector<HaproxyStatus>&
 // `members` holds the labels of all members.
 void ShowRoutes(const DataSetOptions& options, const RoutesStatus& routes, const std::vector<std::string>& members,
                 const Now& now, Samples& out);
+// Alert rules take their thresholds from these, so that they carry no numbers of their own.
+void ShowObjectives(const ClusterSnapshot& cluster, Samples& out);

@@ -6,6 +6,7 @@
 #include "common/verdict/failed_machines.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/page/page.h"
+#include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 
 namespace {

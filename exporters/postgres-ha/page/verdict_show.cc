@@ -2,7 +2,6 @@
 #include "common/verdict/failed_machines.h"
 #include "common/forecast/without.h"
 #include "exporters/postgres-ha/page/page.h"
-#include "exporters/postgres-ha/page/show_objectives.h"
 #include "exporters/postgres-ha/page/show_parts.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 
@@ -105,11 +104,9 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   const DataSetOptions& options = cluster.options;
   const Now& now = cluster.now;
   std::vector<std::string> holders;
-  std::map<std::string, int> expected;  // by site
   double writable = 0;
   for (auto& member : cluster.members) {
     holders.push_back(member.label);
-    expected[member.id.site] += !member.retired;
     writable += AcceptsWrites(member) && member.IsDistinct();
     ShowSiteOfHolder(cluster.postgres.options(), member.label, member.id.site, out);
     ShowMember(options.name, member, now, out);
@@ -131,7 +128,6 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   ShowDifferences("postgres", options.name, ComparisonsOf(cluster), out);
   ShowFailedMachines("postgres", options.name, FailedMachinesOf(cluster), out);
   ShowForecasts(ForecastsOf(cluster), out);
-  ShowObjectives(options, out);
-  ShowExpectedMembers(options, expected, out);
+  ShowObjectives(cluster, out);
   out.Add(kForgetAfter, {options.name}, Seconds(options.forget_after));
 }

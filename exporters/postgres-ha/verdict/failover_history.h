@@ -7,6 +7,7 @@
 #include "common/verdict/service.h"
 #include "common/verdict/split_brain.h"
 #include "exporters/postgres-ha/incidents.h"
+#include "exporters/postgres-ha/verdict/cluster_identity.h"
 #include "exporters/postgres-ha/verdict/lock_story.h"
 #include "exporters/postgres-ha/verdict/membership.h"
 #include "exporters/postgres-ha/verdict/open_loss.h"

@@ -1,4 +1,4 @@
-#include "exporters/postgres-ha/verdict/replication_lag.h"
+#include "exporters/postgres-ha/verdict/snapshot.h"
 
 #include <algorithm>
 

@@ -6,6 +6,7 @@
 #include "common/verdict/discovered_servers.h"
 #include "common/verdict/service_verdict.h"
 #include "exporters/postgres-ha/verdict/availability.h"
+#include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/corroboration.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
