@@ -1,27 +1,14 @@
 #include "exporters/postgres-ha/eyes/show_details.h"
 
+#include "common/metric_table.h"
 #include "exporters/postgres-ha/eyes/show_sessions.h"
 
 namespace {
 
-const Metric kMaxConnections("postgres_ha_max_connections", Type::kGauge,
-                             "The server's max_connections.");
-const Metric kReservedConnections("postgres_ha_reserved_connections", Type::kGauge,
-                                  "How many of max_connections are reserved for superusers, and for "
-                                  "roles with pg_use_reserved_connections.");
 const Metric kSynchronousCommit("postgres_ha_synchronous_commit_info", Type::kInfo,
                                 "The settings that decide what a commit waits for.",
                                 "synchronous_commit", "synchronous_standby_names", "fsync",
                                 "wal_level");
-const Metric kWalKeep("postgres_ha_wal_keep_bytes", Type::kGauge,
-                      "How much WAL is kept for standbys without a slot (wal_keep_size).");
-const Metric kSlotKeep("postgres_ha_slot_wal_keep_limit_bytes", Type::kGauge,
-                       "How much WAL a slot may retain (max_slot_wal_keep_size). Absent if there is no limit.");
-const Metric kReplayPaused("postgres_ha_replay_paused", Type::kGauge,
-                           "Whether replay on this standby has been paused.");
-const Metric kReplayDelay("postgres_ha_replay_delay_seconds", Type::kGauge,
-                          "How long this standby waits before it replays a commit "
-                          "(recovery_min_apply_delay).");
 const Metric kSenderState("postgres_ha_replication_sender_state", Type::kStateSet,
                           "State of the WAL sender to the standby.", "standby", "state");
 const Metric kSyncState("postgres_ha_replication_sync_state", Type::kStateSet,
@@ -39,38 +26,6 @@ const Metric kReceiverMessage("postgres_ha_replication_receiver_last_message_tim
 const Metric kSlotCount("postgres_ha_slots", Type::kGauge,
                         "Replication slots of the server. If there are more than 50, the other series cover those that "
                         "retain the most WAL.");
-const Metric kSlotActive("postgres_ha_slot_active", Type::kGauge,
-                         "Whether a client is streaming from the slot. Absent on standbys: Patroni keeps "
-                         "copies there.",
-                         "slot");
-const Metric kSlotRetained("postgres_ha_slot_retained_bytes", Type::kGauge,
-                           "WAL that the slot retains.", "slot");
-const Metric kSlotSafe("postgres_ha_slot_safe_bytes", Type::kGauge,
-                       "WAL that may still be written before the slot is lost. Absent if there is no limit.",
-                       "slot");
-const Metric kSlotLost("postgres_ha_slot_lost", Type::kGauge,
-                       "Whether the slot has become unusable: WAL that it needs was removed, or the server invalidated "
-                       "it for another reason.",
-                       "slot");
-const Metric kArchived("postgres_ha_archiver_archived_total", Type::kCounter,
-                       "WAL files archived since the server's statistics were reset.");
-const Metric kArchiveFailed("postgres_ha_archiver_failed_total", Type::kCounter,
-                            "Attempts to archive a WAL file that failed.");
-const Metric kArchivedTime("postgres_ha_archiver_last_success_timestamp_seconds", Type::kGauge,
-                           "When a WAL file was last archived.");
-const Metric kArchiveFailedTime("postgres_ha_archiver_last_failure_timestamp_seconds",
-                                Type::kGauge, "When archiving last failed.");
-const Metric kArchiveWaiting("postgres_ha_archiver_waiting_files", Type::kGauge,
-                             "WAL files that are complete and not archived yet. Requires PostgreSQL 12 or later.");
-const Metric kArchiveWaitingFor("postgres_ha_archiver_waiting_seconds", Type::kGauge,
-                                "How long the oldest WAL file has waited to be archived, or 0 if none waits. It also "
-                                "grows while archive_command hangs, which the server does not count as a failure.");
-const Metric kArchiving("postgres_ha_archiver_enabled", Type::kGauge,
-                        "Whether the server archives its WAL.");
-const Metric kPrepared("postgres_ha_oldest_prepared_transaction_start_timestamp_seconds",
-                       Type::kGauge,
-                       "When the oldest transaction that waits for COMMIT PREPARED was prepared. "
-                       "Absent if none waits.");
 const Metric kWraparoundUsed("postgres_ha_wraparound_used_ratio", Type::kGauge,
                              "The share of the transaction or multixact IDs that the oldest database has used since "
                              "VACUUM last froze it. Writes stop just before 1. Only a primary has it.",
@@ -79,6 +34,60 @@ const Metric kWraparoundVacuum("postgres_ha_wraparound_vacuum_ratio", Type::kGau
                                "The share of these IDs at which the server forces a VACUUM "
                                "(autovacuum_freeze_max_age, autovacuum_multixact_freeze_max_age).",
                                "kind");
+
+// The value of a metric that copies one column. NULL yields no sample.
+auto NumberIn(std::size_t column) {
+  return [column](const Row& row) { return ToNumber(row.at(column)); };
+}
+auto FlagIn(std::size_t column) {
+  return [column](const Row& row) { return row.at(column) ? std::optional<double>(row[column] == "t") : std::nullopt; };
+}
+
+const MetricTable<Row> kSettingColumns({}, {
+    {"postgres_ha_max_connections", Type::kGauge, "The server's max_connections.", NumberIn(0)},
+    {"postgres_ha_reserved_connections", Type::kGauge,
+     "How many of max_connections are reserved for superusers, and for roles with pg_use_reserved_connections.",
+     NumberIn(1)},
+    {"postgres_ha_wal_keep_bytes", Type::kGauge,
+     "How much WAL is kept for standbys without a slot (wal_keep_size).", NumberIn(6)},
+    {"postgres_ha_slot_wal_keep_limit_bytes", Type::kGauge,
+     "How much WAL a slot may retain (max_slot_wal_keep_size). Absent if there is no limit.", NumberIn(7)},
+    {"postgres_ha_archiver_enabled", Type::kGauge, "Whether the server archives its WAL.", FlagIn(8)},
+    {"postgres_ha_replay_paused", Type::kGauge, "Whether replay on this standby has been paused.", FlagIn(9)},
+    {"postgres_ha_oldest_prepared_transaction_start_timestamp_seconds", Type::kGauge,
+     "When the oldest transaction that waits for COMMIT PREPARED was prepared. Absent if none waits.", NumberIn(11)},
+    {"postgres_ha_replay_delay_seconds", Type::kGauge,
+     "How long this standby waits before it replays a commit (recovery_min_apply_delay).", NumberIn(12)},
+});
+
+const MetricTable<Row> kArchiverColumns({}, {
+    {"postgres_ha_archiver_archived_total", Type::kCounter,
+     "WAL files archived since the server's statistics were reset.", NumberIn(0)},
+    {"postgres_ha_archiver_failed_total", Type::kCounter, "Attempts to archive a WAL file that failed.", NumberIn(1)},
+    {"postgres_ha_archiver_last_success_timestamp_seconds", Type::kGauge,
+     "When a WAL file was last archived.", NumberIn(2)},
+    {"postgres_ha_archiver_last_failure_timestamp_seconds", Type::kGauge, "When archiving last failed.", NumberIn(3)},
+});
+
+const MetricTable<Row> kArchiveStatusColumns({}, {
+    {"postgres_ha_archiver_waiting_files", Type::kGauge,
+     "WAL files that are complete and not archived yet. Requires PostgreSQL 12 or later.", NumberIn(0)},
+    {"postgres_ha_archiver_waiting_seconds", Type::kGauge,
+     "How long the oldest WAL file has waited to be archived, or 0 if none waits. It also grows while "
+     "archive_command hangs, which the server does not count as a failure.",
+     [](auto& row) { return ToNumber(row.at(1)).value_or(0); }},
+});
+
+const MetricTable<Row, 1> kSlotColumns({"slot"}, {
+    {"postgres_ha_slot_active", Type::kGauge,
+     "Whether a client is streaming from the slot. Absent on standbys: Patroni keeps copies there.", FlagIn(1)},
+    {"postgres_ha_slot_retained_bytes", Type::kGauge, "WAL that the slot retains.", NumberIn(2)},
+    {"postgres_ha_slot_safe_bytes", Type::kGauge,
+     "WAL that may still be written before the slot is lost. Absent if there is no limit.", NumberIn(3)},
+    {"postgres_ha_slot_lost", Type::kGauge,
+     "Whether the slot has become unusable: WAL that it needs was removed, or the server invalidated it for another "
+     "reason.", FlagIn(4)},
+});
 
 // Group 1: settings and what else every role may read.
 constexpr Statement kSettings = {
@@ -155,28 +164,11 @@ using Field = std::optional<std::string>;
 void AddIf(const Metric<0>& metric, const Field& field, Samples& out) {
   if (auto number = ToNumber(field)) out.Add(metric, *number);
 }
-void AddIf(const Metric<1>& metric, std::string_view label, const Field& field, Samples& out) {
-  if (auto number = ToNumber(field)) out.Add(metric, {label}, *number);
-}
 
 void ShowSettings(const Row& row, Samples& out) {
-  AddIf(kMaxConnections, row[0], out);
-  AddIf(kReservedConnections, row[1], out);
+  kSettingColumns.Add(out, {}, row);
   out.Add(kSynchronousCommit,
           {row[2].value_or(""), row[3].value_or(""), row[4].value_or(""), row[5].value_or("")}, 1);
-  AddIf(kWalKeep, row[6], out);
-  AddIf(kSlotKeep, row[7], out);
-  out.Add(kArchiving, row[8] == "t");
-  if (row[9]) out.Add(kReplayPaused, row[9] == "t");
-  AddIf(kPrepared, row[11], out);
-  AddIf(kReplayDelay, row[12], out);
-}
-
-void ShowArchiver(const Row& row, Samples& out) {
-  AddIf(kArchived, row[0], out);
-  AddIf(kArchiveFailed, row[1], out);
-  AddIf(kArchivedTime, row[2], out);
-  AddIf(kArchiveFailedTime, row[3], out);
 }
 
 void ShowReplication(const Rows& rows, Samples& out) {
@@ -193,20 +185,14 @@ void ShowReplication(const Rows& rows, Samples& out) {
     for (std::size_t stage = 0; stage < 4; ++stage)
       if (auto bytes = ToNumber(row[3 + stage]))
         out.Add(kSenderLag, {standby, kStages[stage]}, *bytes);
-    AddIf(kSenderReply, standby, row[7], out);
+    if (auto reply = ToNumber(row[7])) out.Add(kSenderReply, {standby}, *reply);
   }
 }
 
 void ShowSlots(const Rows& rows, Samples& out) {
   if (rows.rows.empty()) out.Add(kSlotCount, 0);
   else AddIf(kSlotCount, rows.rows[0][5], out);
-  for (auto& row : rows.rows) {
-    std::string slot = row[0].value_or("");
-    if (row[1]) out.Add(kSlotActive, {slot}, row[1] == "t");
-    AddIf(kSlotRetained, slot, row[2], out);
-    AddIf(kSlotSafe, slot, row[3], out);
-    if (row[4]) out.Add(kSlotLost, {slot}, row[4] == "t");
-  }
+  for (auto& row : rows.rows) kSlotColumns.Add(out, {row[0].value_or("")}, row);
 }
 
 void ShowWraparound(const Row& row, Samples& out) {
@@ -248,14 +234,12 @@ absl::Status ShowDetails(const std::vector<absl::StatusOr<Rows>>& answers, bool 
   if (settings && settings->rows.size() == 1) ShowSettings(settings->rows[0], out);
   auto* sessions = rows(1, 4);
   auto* archiver = rows(2, 4);
-  if (archiver && archiver->rows.size() == 1) ShowArchiver(archiver->rows[0], out);
+  if (archiver && archiver->rows.size() == 1) kArchiverColumns.Add(out, {}, archiver->rows[0]);
   auto* replication = rows(3, 8);
   if (auto* slots = rows(4, 6)) ShowSlots(*slots, out);
   auto* receiver = standby ? rows(5, 2) : nullptr;
-  if (auto* waiting = standby ? nullptr : rows(5, 2); waiting && waiting->rows.size() == 1 && waiting->rows[0][0]) {
-    AddIf(kArchiveWaiting, waiting->rows[0][0], out);
-    out.Add(kArchiveWaitingFor, ToNumber(waiting->rows[0][1]).value_or(0));
-  }
+  if (auto* waiting = standby ? nullptr : rows(5, 2); waiting && waiting->rows.size() == 1 && waiting->rows[0][0])
+    kArchiveStatusColumns.Add(out, {}, waiting->rows[0]);
   if (auto* ages = standby ? nullptr : rows(6, 4); ages && ages->rows.size() == 1) ShowWraparound(ages->rows[0], out);
   if (!monitor) {
     first_error.Update(

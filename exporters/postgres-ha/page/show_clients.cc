@@ -34,16 +34,19 @@ const MetricTable<PoolerLook::Pool, 4> kWaitingPool(
      {"postgres_ha_pgbouncer_longest_wait_seconds", Type::kGauge, "How long the first of these clients has waited.",
       &PoolerLook::Pool::longest_wait_seconds}});
 
-const Metric kApplicationUp("postgres_ha_application_up", Type::kGauge,
-                            "Whether the last check with the application's role, database and statement succeeded. "
-                            "Absent while the cluster or its write port is down.",
-                            "pg_cluster");
-const Metric kApplicationDuration("postgres_ha_application_check_duration_seconds", Type::kGauge,
-                                  "How long that check took, including the login.", "pg_cluster");
 const Metric kSequenceUsed("postgres_ha_sequence_used_ratio", Type::kGauge,
                            "The largest share of its values that a sequence in the application's database has used. "
                            "The type of its column may be the limit.",
                            "pg_cluster", "sequence");
+
+const MetricTable<ClientsStatus, 1> kApplicationCheck(
+    {"pg_cluster"},
+    {{"postgres_ha_application_up", Type::kGauge,
+      "Whether the last check with the application's role, database and statement succeeded. Absent while the cluster "
+      "or its write port is down.",
+      [](auto& clients) { return clients.application.value().result == ApplicationLook::Result::kWorks; }},
+     {"postgres_ha_application_check_duration_seconds", Type::kGauge, "How long that check took, including the login.",
+      &ClientsStatus::application_seconds}});
 
 }  // namespace
 
@@ -66,7 +69,6 @@ void ShowClients(const ClusterSnapshot& cluster, Samples& out) {
       kWaitingPool.Add(out, {name, pooler.address, pool.database, pool.user}, pool);
   }
   if (!clients.application) return;
-  out.Add(kApplicationUp, {name}, clients.application->result == ApplicationLook::Result::kWorks);
-  out.Add(kApplicationDuration, {name}, clients.application_seconds);
+  kApplicationCheck.Add(out, {name}, clients);
   if (auto& sequence = clients.application->sequence) out.Add(kSequenceUsed, {name, sequence->name}, sequence->ratio);
 }

@@ -12,12 +12,6 @@ const Metric kEtcdApplyLag("postgres_ha_etcd_apply_lag_entries", Type::kGauge,
                   "target_site", "endpoint");
 const Metric kEtcdInfo("postgres_ha_etcd_info", Type::kInfo, "Version of the etcd member.", "pg_cluster",
                    "target_site", "endpoint", "version");
-const Metric kEndpoints("postgres_ha_etcd_endpoints", Type::kGauge,
-                        "How many etcd members are configured.", "pg_cluster", "target_site");
-const Metric kQuorum("postgres_ha_etcd_quorum", Type::kGauge,
-                     "Whether etcd has a quorum: 1 if a member is healthy, 0 if no responding member is healthy or has "
-                     "a leader.",
-                     "pg_cluster", "target_site");
 
 const MetricTable<EtcdLook, 3> kEtcdMember({"pg_cluster", "target_site", "endpoint"}, {
     {"postgres_ha_etcd_healthy", Type::kGauge,
@@ -36,6 +30,14 @@ const MetricTable<EtcdLook, 3> kEtcdMember({"pg_cluster", "target_site", "endpoi
      "Alarms of etcd (no space, corruption), as this member reports them.", &EtcdLook::alarms},
 });
 
+const MetricTable<EtcdHealth, 2> kEtcdOfSite({"pg_cluster", "target_site"}, {
+    {"postgres_ha_etcd_endpoints", Type::kGauge,
+     "How many etcd members are configured.", [](auto& etcd) { return static_cast<double>(etcd.all.size()); }},
+    {"postgres_ha_etcd_quorum", Type::kGauge,
+     "Whether etcd has a quorum: 1 if a member is healthy, 0 if no responding member is healthy or has a leader.",
+     &EtcdHealth::quorum},
+});
+
 void ShowEtcdMember(const std::array<std::string_view, 3>& labels, const EtcdLook& look, Samples& out) {
   out.Add(kEtcdUp, labels, look.answered);
   if (!look.answered) return;
@@ -51,6 +53,5 @@ void ShowEtcdMember(const std::array<std::string_view, 3>& labels, const EtcdLoo
 void ShowEtcd(const std::string& cluster, const std::string& site, const EtcdHealth& etcd, Samples& out) {
   if (etcd.all.empty()) return;
   for (auto& look : etcd.looks) ShowEtcdMember({cluster, site, look.endpoint}, look, out);
-  out.Add(kEndpoints, {cluster, site}, static_cast<double>(etcd.all.size()));
-  if (etcd.quorum) out.Add(kQuorum, {cluster, site}, *etcd.quorum);
+  kEtcdOfSite.Add(out, {cluster, site}, etcd);
 }

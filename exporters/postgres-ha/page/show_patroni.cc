@@ -14,11 +14,6 @@ const Metric kPatroniRunning("postgres_ha_patroni_running", Type::kGauge,
                              "Whether the member's PostgreSQL is running, streaming or in archive recovery, according "
                              "to Patroni.",
                              "pg_cluster", "target_site", "member");
-const Metric kPaused("postgres_ha_patroni_paused", Type::kGauge,
-                     "Whether automatic failover is paused.", "pg_cluster", "target_site");
-const Metric kScheduled("postgres_ha_patroni_scheduled_switchover_timestamp_seconds", Type::kGauge,
-                        "Time of the scheduled switchover. Absent if none is scheduled.", "pg_cluster",
-                        "target_site");
 const Metric kPendingRestart("postgres_ha_patroni_pending_restart", Type::kGauge,
                              "Whether the member must be restarted to apply a changed setting.",
                              "pg_cluster", "target_site", "member");
@@ -38,14 +33,6 @@ const Metric kCandidates("postgres_ha_patroni_failover_candidates", Type::kGauge
                          "While Patroni is paused, they can only be promoted manually. In a standby cluster: how many "
                          "could become standby leader.",
                          "pg_cluster", "target_site");
-const Metric kPromotions("postgres_ha_patroni_promotions", Type::kGauge,
-                         "How many promotions led to the site's current timeline, according to Patroni's history. It "
-                         "falls when an older timeline takes over. Absent in a standby cluster, which has no history "
-                         "of its own.",
-                         "pg_cluster", "target_site");
-const Metric kLastPromotion("postgres_ha_patroni_history_last_promotion_timestamp_seconds",
-                            Type::kGauge, "When the current timeline began, according to Patroni's history.",
-                            "pg_cluster", "target_site");
 
 const MetricTable<PatroniConfig, 2> kPatroniSettings({"pg_cluster", "target_site"}, {
     {"postgres_ha_patroni_ttl_seconds", Type::kGauge,
@@ -64,34 +51,34 @@ const MetricTable<PatroniConfig, 2> kPatroniSettings({"pg_cluster", "target_site
      "Whether the site is configured as a standby cluster.", &PatroniConfig::standby_cluster},
 });
 
-using SiteMetric = Metric<2>;
+const MetricTable<PatroniSite::State, 2> kPatroniState({"pg_cluster", "target_site"}, {
+    {"postgres_ha_patroni_paused", Type::kGauge, "Whether automatic failover is paused.", &PatroniSite::State::paused},
+    {"postgres_ha_patroni_scheduled_switchover_timestamp_seconds", Type::kGauge,
+     "Time of the scheduled switchover. Absent if none is scheduled.",
+     &PatroniSite::State::scheduled_switchover_unix_seconds},
+});
 
-template <class T>
-void AddIfKnown(const SiteMetric& metric, const std::string& cluster, const std::string& site,
-                const std::optional<T>& value, Samples& out) {
-  if (value) out.Add(metric, {cluster, site}, static_cast<double>(*value));
-}
+const MetricTable<Promotion, 2> kLastPromotion({"pg_cluster", "target_site"}, {
+    {"postgres_ha_patroni_promotions", Type::kGauge,
+     "How many promotions led to the site's current timeline, according to Patroni's history. It falls when an older "
+     "timeline takes over. Absent in a standby cluster, which has no history of its own.", &Promotion::ended_timeline},
+    {"postgres_ha_patroni_history_last_promotion_timestamp_seconds", Type::kGauge,
+     "When the current timeline began, according to Patroni's history.", &Promotion::unix_seconds},
+});
 
 // No history is that of the first timeline, or a standby cluster's: only the configuration tells.
 void ShowHistory(const std::string& cluster, const std::string& site,
                  const std::vector<Promotion>& history, const PatroniConfig* config, Samples& out) {
-  if (history.empty()) {
-    if (config && config->standby_cluster == false) out.Add(kPromotions, {cluster, site}, 0);
-    return;
-  }
-  out.Add(kPromotions, {cluster, site}, history.back().ended_timeline);
-  AddIfKnown(kLastPromotion, cluster, site, history.back().unix_seconds, out);
+  if (!history.empty()) kLastPromotion.Add(out, {cluster, site}, history.back());
+  else if (config && config->standby_cluster == false) kLastPromotion.Add(out, {cluster, site}, Promotion());
 }
 
 void ShowPatroniOfSite(const std::string& cluster, const SiteSnapshot& site, Samples& out) {
   const PatroniSite& reported = site.reported;
-  if (reported.state) {
-    out.Add(kPaused, {cluster, site.name}, reported.state->paused);
-    AddIfKnown(kScheduled, cluster, site.name, reported.state->scheduled_switchover_unix_seconds, out);
-  }
+  if (reported.state) kPatroniState.Add(out, {cluster, site.name}, *reported.state);
   if (reported.config) kPatroniSettings.Add(out, {cluster, site.name}, *reported.config);
   if (reported.history) ShowHistory(cluster, site.name, *reported.history, reported.settings(), out);
-  AddIfKnown(kCandidates, cluster, site.name, site.failover_candidates, out);
+  if (site.failover_candidates) out.Add(kCandidates, {cluster, site.name}, *site.failover_candidates);
 }
 
 void ShowPatroniOfMember(const std::string& cluster, const MemberSnapshot& m, const Now& now, Samples& out) {

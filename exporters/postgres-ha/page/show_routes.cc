@@ -1,21 +1,14 @@
 // The metrics of the ports that clients use.
+#include "common/metric_table.h"
 #include "exporters/postgres-ha/page/show_parts.h"
 
 namespace {
 
-const Metric kOk("postgres_ha_route_ok", Type::kGauge,
-                 "Whether the last poll through the route reached the right server. session is fresh (a new "
-                 "connection, like that of a client that connects now) or kept (an open one, like that of a pool).",
-                 "pg_cluster", "target_site", "route", "session");
 const Metric kSeconds("postgres_ha_route_state_seconds_total", Type::kCounter,
                       "Time spent in each state, according to the polls through the route. wrong_role: a member that "
                       "accepts no writes (rw), one that does (ro), or another cluster; other: closed, unreachable, "
                       "starting.",
                       "pg_cluster", "target_site", "route", "session", "state");
-const Metric kRouteDuration("postgres_ha_route_session_duration_seconds", Type::kGauge,
-                            "How long the last poll through the route took: from connecting to the result of a query "
-                            "for fresh, and only the query for kept.",
-                            "pg_cluster", "target_site", "route", "session");
 const Metric kRouteSessions("postgres_ha_route_sessions_total", Type::kCounter,
                             "New connections through the route by the member that they reached; other: a server that "
                             "is not a known member.",
@@ -24,6 +17,17 @@ const Metric kRouteInterval("postgres_ha_route_interval_seconds", Type::kGauge,
                             "How often a new connection is opened through each route in normal "
                             "operation.",
                             "pg_cluster");
+
+const MetricTable<RoutePolls, 4> kLastRoutePoll(
+    {"pg_cluster", "target_site", "route", "session"},
+    {{"postgres_ha_route_ok", Type::kGauge,
+      "Whether the last poll through the route reached the right server. session is fresh (a new connection, like "
+      "that of a client that connects now) or kept (an open one, like that of a pool).",
+      &RoutePolls::right},
+     {"postgres_ha_route_session_duration_seconds", Type::kGauge,
+      "How long the last poll through the route took: from connecting to the result of a query for fresh, and only "
+      "the query for kept.",
+      &RoutePolls::seconds}});
 
 template <class Key>
 double CountOf(const std::map<Key, double>& counts, const Key& key) {
@@ -48,8 +52,6 @@ void ShowRoutes(const DataSetOptions& options, const RoutesStatus& routes, const
         out.Add(kRouteSessions, {cluster, s.site, route, member}, CountOf(s.sessions, member));
       out.Add(kRouteSessions, {cluster, s.site, route, "other"}, s.other_sessions);
     }
-    if (!s.current) continue;
-    out.Add(kOk, {cluster, s.site, route, session}, s.right);
-    out.Add(kRouteDuration, {cluster, s.site, route, session}, s.seconds);
+    if (s.current) kLastRoutePoll.Add(out, {cluster, s.site, route, session}, s);
   }
 }

@@ -1,4 +1,5 @@
 // How the verdict on a data set shows itself on the page.
+#include "common/metric_table.h"
 #include "common/verdict/failed_machines.h"
 #include "common/forecast/without.h"
 #include "exporters/postgres-ha/page/page.h"
@@ -34,30 +35,33 @@ const Metric kForeign("postgres_ha_member_foreign", Type::kGauge,
                       "Whether the member belongs to another cluster (another system identifier). It "
                       "is then ignored.",
                       "pg_cluster", "target_site", "member");
-const Metric kStart("postgres_ha_member_start_timestamp_seconds", Type::kGauge,
-                    "When the member's postmaster started.", "pg_cluster", "target_site", "member");
-const Metric kTimeline("postgres_ha_member_timeline", Type::kGauge,
-                       "The timeline that the member writes or receives.", "pg_cluster",
-                       "target_site", "member");
 const Metric kPosition("postgres_ha_member_wal_position_bytes", Type::kGauge,
                        "WAL written (on a primary), received and replayed (on a standby).",
                        "pg_cluster", "target_site", "member", "stage");
-const Metric kReplayed("postgres_ha_member_replayed_timestamp_seconds", Type::kGauge,
-                       "Commit time of the last replayed transaction.", "pg_cluster", "target_site",
-                       "member");
-const Metric kClockOffset("postgres_ha_clock_offset_seconds", Type::kGauge,
-                          "The member's clock minus the exporter's, from the fastest of the last "
-                          "polls. It is off by half of that poll's duration at most.",
-                          "pg_cluster", "target_site", "member");
 const Metric kWritableMembers("postgres_ha_writable_members", Type::kGauge,
                               "How many members accept writes now, on all sites.", "pg_cluster");
-const Metric kLeaderElsewhere("postgres_ha_leader_elsewhere", Type::kGauge,
-                              "Whether all members follow a leader that is not in the configuration. Then "
-                              "nothing is known about writes.",
-                              "pg_cluster");
-const Metric kForgetAfter("postgres_ha_member_forget_after_seconds", Type::kGauge,
-                          "How long a member that is neither listed nor reachable remains visible.",
-                          "pg_cluster");
+
+const MetricTable<SqlLook, 3> kPolledServer({"pg_cluster", "target_site", "member"}, {
+    {"postgres_ha_member_start_timestamp_seconds", Type::kGauge,
+     "When the member's postmaster started.", &SqlLook::start_unix_seconds},
+    {"postgres_ha_member_timeline", Type::kGauge,
+     "The timeline that the member writes or receives.", &SqlLook::timeline},
+    {"postgres_ha_clock_offset_seconds", Type::kGauge,
+     "The member's clock minus the exporter's, from the fastest of the last polls. It is off by half of that poll's "
+     "duration at most.", &SqlLook::clock_offset_seconds},
+    {"postgres_ha_member_replayed_timestamp_seconds", Type::kGauge,
+     "Commit time of the last replayed transaction.",
+     [](auto& look) { return look.in_recovery ? look.replayed_unix_seconds : std::nullopt; }},
+});
+
+const MetricTable<ClusterSnapshot, 1> kDataSet({"pg_cluster"}, {
+    {"postgres_ha_leader_elsewhere", Type::kGauge,
+     "Whether all members follow a leader that is not in the configuration. Then nothing is known about writes.",
+     &ClusterSnapshot::leads_elsewhere},
+    {"postgres_ha_member_forget_after_seconds", Type::kGauge,
+     "How long a member that is neither listed nor reachable remains visible.",
+     [](auto& cluster) { return Seconds(cluster.options.forget_after); }},
+});
 
 bool AcceptsWrites(const MemberSnapshot& m) { return m.responds && !m.sql->in_recovery && m.refusal == nullptr; }
 
@@ -85,17 +89,12 @@ void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& 
   std::string version = std::to_string(look.version / 10000) + "." + std::to_string(look.version % 10000);
   out.Add(kInfo,
           {cluster, site, label, version, look.system_identifier, m.address.host, std::to_string(m.address.port)}, 1);
-  out.Add(kStart, {cluster, site, label}, look.start_unix_seconds);
-  if (look.timeline) out.Add(kTimeline, {cluster, site, label}, *look.timeline);
-  if (look.clock_offset_seconds)
-    out.Add(kClockOffset, {cluster, site, label}, *look.clock_offset_seconds);
+  kPolledServer.Add(out, {cluster, site, label}, look);
   auto position = [&](std::string_view stage, std::optional<long long> bytes) {
     if (bytes) out.Add(kPosition, {cluster, site, label, stage}, static_cast<double>(*bytes));
   };
   position(look.in_recovery ? "replay" : "write", look.position);
   if (look.in_recovery) position("receive", look.received);
-  if (look.in_recovery && look.replayed_unix_seconds)
-    out.Add(kReplayed, {cluster, site, label}, *look.replayed_unix_seconds);
 }
 
 }  // namespace
@@ -116,7 +115,7 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   for (auto& c : CausesOf(cluster)) found.push_back({c.cause, c.who});
   ShowCauses("postgres", options.name, found, out);
   if (cluster.postgres.Known(now)) out.Add(kWritableMembers, {options.name}, writable);
-  out.Add(kLeaderElsewhere, {options.name}, cluster.leads_elsewhere);
+  kDataSet.Add(out, {options.name}, cluster);
   ShowLag(cluster, out);
   ShowFailovers(cluster, out);
   ShowRoutes(options, cluster.routes, holders, now, out);
@@ -129,5 +128,4 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
   ShowFailedMachines("postgres", options.name, FailedMachinesOf(cluster), out);
   ShowForecasts(ForecastsOf(cluster), out);
   ShowObjectives(cluster, out);
-  out.Add(kForgetAfter, {options.name}, Seconds(options.forget_after));
 }
