@@ -198,11 +198,6 @@ std::vector<MemberId> Membership::Expire(const MemberId& leader, Instant now) {
   return removed;
 }
 
-Member* Membership::Find(const MemberId& id) {
-  auto found = members_.find(id);
-  return found == members_.end() ? nullptr : &found->second;
-}
-
 std::vector<const SiteOptions*> Membership::SitesOfCluster(const std::string& site) const {
   std::vector<const SiteOptions*> sites;
   for (auto& other : options_.sites)

@@ -21,6 +21,9 @@ class Membership {
   // Records an SQL poll of a known member. `last_leader` is a label, and may come from the state file.
   ClusterIdentity::Change ObserveSql(const MemberId& id, const SqlLook& look, PollTime time,
                                      const std::string& last_leader);
+  // These add what the other parts have concluded from that poll. See WriteRecord::trouble and PollRecord::conclusive.
+  void SetTrouble(const MemberId& id, const Cause* trouble) { members_.at(id).writes.trouble = trouble; }
+  void SetConclusive(const MemberId& id, bool conclusive) { members_.at(id).poll.conclusive = conclusive; }
   // Records a response of Patroni, as SplitBySite() divides it. Returns the members that have a new name or site.
   std::vector<Rename> ObservePatroni(const std::string& polled_site, const std::map<std::string, PatroniLook>& by_site,
                                      PollTime time);
@@ -42,7 +45,8 @@ class Membership {
   const ServerName& NameOf(const Member& member) const;
   // The URLs that are polled for one of etcd.endpoints.
   std::vector<std::string> EtcdUrls(const std::string& configured_url) const;
-  void RestoreNames(JsonView saved);
+  // The system identifier and the names of several servers survive a restart.
+  void Restore(std::string system_identifier, JsonView names);
 
   // One Patroni cluster may span several sites, and then each of its members lists all others. Returns the part of
   // the response for each of these sites.
@@ -54,8 +58,6 @@ class Membership {
   const Members& all() const { return members_; }
   const PatroniLists& lists() const { return lists_; }
   const ClusterIdentity& identity() const { return identity_; }
-  ClusterIdentity& identity() { return identity_; }
-  Member* Find(const MemberId& id);
   int revision() const { return revision_; }  // Grows when the set of addresses to poll changes.
 
   // The sites that share a Patroni cluster, and therefore a store, with `site`. The result includes `site`.

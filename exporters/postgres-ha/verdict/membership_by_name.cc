@@ -23,8 +23,9 @@ std::vector<HostPort> Membership::ConfiguredNames() const {
   return names;
 }
 
-void Membership::RestoreNames(JsonView saved) {
-  names_.Restore(saved);
+void Membership::Restore(std::string system_identifier, JsonView names) {
+  identity_.Restore(std::move(system_identifier));
+  names_.Restore(names);
   names_.KeepOnly(ConfiguredNames());
 }
 
@@ -60,7 +61,7 @@ std::vector<MemberId> Membership::ExpandNames(Instant now) {
       const ServerName& name = names_.Of({entry.host, entry.port});
       if (!name.IsExpanded()) continue;
       const MemberId entry_id{site.name, entry.name};
-      if (const Member* whole = Find(entry_id); whole != nullptr && whole->address.configured) {
+      if (const auto whole = members_.find(entry_id); whole != members_.end() && whole->second.address.configured) {
         members_.erase(entry_id);
         replaced.push_back(entry_id);
       }

@@ -102,10 +102,10 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   const auto [former_id, id] = members_.Identify(e.member, look, e.end);
   if (former_id != id) history_.Rename(former_id, id);
   if (e.member != id) history_.Forget(e.member);
-  Member* member = members_.Find(id);
+  const Member& member = members_.all().at(id);
   look.read_only |= look.hides_read_only && patroni_.IsReadOnly(id.site, now);
   const PollTime time{e.begin, e.end};
-  const Member before = *member;
+  const Member before = member;
   const bool renames_leader = former_id != id && history_.leader() == id;
   const std::string last_leader = renames_leader ? LabelOf(members_.all(), id) : postgres().last_holder();
   const auto change = members_.ObserveSql(id, look, time, last_leader);
@@ -115,9 +115,9 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
 
   write_checks_.commit_waits.Observe(id, look, history_.wal().written, time);
   const auto trouble = look.answer == Answer::kAnswered ? write_checks_.TroubleOf(members_, id, e.end) : std::nullopt;
-  member->writes.trouble = trouble ? trouble->cause : nullptr;
+  members_.SetTrouble(id, trouble ? trouble->cause : nullptr);
 
-  if (member->server.foreign || members_.IsAlias(id, e.end)) {
+  if (member.server.foreign || members_.IsAlias(id, e.end)) {
     history_.Forget(id);
   } else if (look.Writable() && !members_.identity().decided()) {
     // The member may be the leader or a foreign server, so it proves neither that writes work nor that they fail.
@@ -126,7 +126,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   } else {
     if (look.activity) clients_.Observe(id, LabelOf(members_.all(), id), look, time);
     const Result result = availability_.Classify(members_, id);
-    member->poll.conclusive = result != Result::kVoid;
+    members_.SetConclusive(id, result != Result::kVoid);
     FinishRound(availability_.ObserveMember(members_, history_.leader(), id, result, trouble, now), e.end, now);
     if (history_.ObserveSql(members_, id, before, availability_.service(), now)) PollFaster(e.end);
   }
@@ -224,8 +224,7 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
-  members_.identity().Restore(std::string(file["system_identifier"].String().value_or("")));
-  members_.RestoreNames(file["names_of_several"]);
+  members_.Restore(std::string(file["system_identifier"].String().value_or("")), file["names_of_several"]);
   discovered_.Restore(file["discovered"], options().forget_after, now);
 }
 
