@@ -207,6 +207,13 @@ const SiteOptions* DataSetOptions::Site(const std::string& site) const {
   return found == sites.end() ? nullptr : &*found;
 }
 
+std::string HaproxyOptions::socket() const {
+  constexpr std::string_view kScheme = "unix:";
+  return url.starts_with(kScheme) ? url.substr(kScheme.size()) : "";
+}
+
+std::string HaproxyOptions::name() const { return socket().empty() ? HostPortOf(url) : socket(); }
+
 HostPort EndpointOf(const std::string& url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort()); }
 
 std::string UrlAt(const std::string& url, const std::string& address) {

@@ -42,6 +42,9 @@ struct HaproxyOptions {
   HttpAccess http;                   // of the statistics page
   std::string unmasked_url = {};      // `url` with the token in its query, if it has one. It is never shown.
   bool operator==(const HaproxyOptions&) const = default;
+
+  std::string socket() const;         // Its path. Empty if the statistics come by HTTP.
+  std::string name() const;           // That path, or else host:port.
 };
 
 struct EtcdOptions {

@@ -13,7 +13,6 @@ namespace {
 
 constexpr Duration kHaproxyInterval = 1s;
 constexpr std::size_t kMaxBytes = 1 << 20;
-constexpr std::string_view kUnix = "unix:";
 // Of all proxies (-1) the servers (4), all of them (-1).
 constexpr std::string_view kCommand = "show stat -1 4 -1\n";
 
@@ -57,7 +56,7 @@ HaproxyEye::HaproxyEye(std::shared_ptr<DataSetBoard> board, std::string site,
     : board_(std::move(board)),
       site_(std::move(site)),
       options_(std::move(options)),
-      socket_(options_.url.starts_with(kUnix) ? options_.url.substr(kUnix.size()) : ""),
+      socket_(options_.socket()),
       url_(CsvUrl(options_.unmasked_url.empty() ? options_.url : options_.unmasked_url)),
       client_(Limited(ToHttpOptions(options_.http))) {}
 

@@ -18,7 +18,7 @@ struct ProxyEntry {
 std::vector<ProxyEntry> EntriesOf(const Scenario& s, const SiteOptions& site, const MemberSnapshot& member) {
   std::vector<ProxyEntry> entries;
   for (auto& haproxy : s.cluster.haproxies) {
-    if (haproxy.site != site.name || s.failed.Has("HAProxy " + haproxy.name)) continue;
+    if (haproxy.site != site.name || s.LosesHaproxy(haproxy.name)) continue;
     for (auto& server : haproxy.servers)
       if (server.member == member.label) entries.push_back({haproxy, server});
   }

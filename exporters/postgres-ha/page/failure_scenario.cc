@@ -18,17 +18,18 @@ constexpr double kTimeoutsPerElection = 3;
 // HAProxy's check of a dead machine waits up to one interval for a connection, and the next begins an interval later.
 constexpr double kIntervalsPerFailedCheck = 2;
 
+// The name of a part that is no member begins with its kind.
+constexpr char kEtcdPart[] = "etcd ";
+constexpr char kStorePart[] = "store ";
+constexpr char kHaproxyPart[] = "HAProxy ";
+
 std::string HostOfAddress(const std::string& address) {
   const auto parsed = ParseHostPort(address);
   return parsed.ok() ? parsed->host : "";
 }
 
-std::string HaproxyName(const HaproxyOptions& haproxy) {
-  return haproxy.url.starts_with("unix:") ? haproxy.url.substr(5) : HostPortOf(haproxy.url);
-}
-
 std::string HaproxyHost(const HaproxyOptions& haproxy) {
-  return haproxy.url.starts_with("unix:") ? "localhost" : HostOfAddress(HostPortOf(haproxy.url));
+  return haproxy.socket().empty() ? EndpointOf(haproxy.url).host : "localhost";
 }
 
 bool IsIpAddress(const std::string& host) {
@@ -123,13 +124,13 @@ StoreVotes CountVotes(const Scenario& s) {
     // An etcd that rejects writes still renews the leader's lease.
     const bool healthy = etcd.stuck ? look.answered : look.healthy.value_or(false);
     Tri& voter = voters.try_emplace(look.member_id.empty() ? look.endpoint : look.member_id, true).first->second;
-    voter = Both(voter, StoreServerSurvives(s, "etcd " + look.endpoint, look.endpoint, healthy));
+    voter = Both(voter, StoreServerSurvives(s, kEtcdPart + look.endpoint, look.endpoint, healthy));
     if (IsNamedLikeFailedMember(s, look)) voter = Both(voter, Tri());
     addresses.push_back(look.endpoint);
   }
   for (auto& [address, accepts] : s.site.store_servers_up) {
     votes.total = votes.total.value_or(0) + 1;
-    voters[address] = StoreServerSurvives(s, "store " + address, address, accepts);
+    voters[address] = StoreServerSurvives(s, kStorePart + address, address, accepts);
     addresses.push_back(address);
   }
   votes.possible = votes.total.value_or(0);
@@ -171,7 +172,7 @@ bool HasWorkingProxy(const Scenario& s, const SiteOptions& site, const RouteOpti
   bool found = false;
   for (auto* haproxy : ProxiesOf(site, route))
     for (auto& status : s.cluster.haproxies) {
-      if (status.name != HaproxyName(*haproxy) || !status.responded || s.failed.Has("HAProxy " + status.name)) continue;
+      if (status.name != haproxy->name() || !status.responded || s.LosesHaproxy(status.name)) continue;
       if (must_switch && !IsEnabled(status, leader)) return false;
       found = true;
     }
@@ -180,8 +181,8 @@ bool HasWorkingProxy(const Scenario& s, const SiteOptions& site, const RouteOpti
 
 bool IsRouteLost(const Scenario& s, const SiteOptions& site, const RouteOptions& route) {
   const auto proxies = ProxiesOf(site, route);
-  if (!proxies.empty() && std::all_of(proxies.begin(), proxies.end(),
-                                      [&](auto* haproxy) { return s.failed.Has("HAProxy " + HaproxyName(*haproxy)); }))
+  if (!proxies.empty() &&
+      std::all_of(proxies.begin(), proxies.end(), [&](auto* haproxy) { return s.LosesHaproxy(haproxy->name()); }))
     return true;
   if (site.route_hosts && !site.route_hosts->empty())
     return std::all_of(site.route_hosts->begin(), site.route_hosts->end(),
@@ -207,7 +208,7 @@ bool HasRouteHost(const Scenario& s, const std::vector<std::string>& hosts) {
 // failed machine, on which no HAProxy is known.
 std::optional<std::string> UnexpectedProxyAddress(const Scenario& s, const SiteOptions& site,
                                                   const RouteOptions& route) {
-  const auto fails = [&](auto& haproxy) { return s.failed.Has("HAProxy " + HaproxyName(haproxy)); };
+  const auto fails = [&](auto& haproxy) { return s.LosesHaproxy(haproxy.name()); };
   if (site.haproxies.empty() || std::ranges::any_of(site.haproxies, fails)) return std::nullopt;
   for (auto& session : s.cluster.routes.sessions) {
     if (session.site != site.name || session.kind != route.kind || session.pooled) continue;
@@ -277,6 +278,8 @@ bool Scenario::HasPatroni() const {
   return !site.patroni.empty() || (cluster.leader() != nullptr && cluster.leader()->patroni.entry);
 }
 
+bool Scenario::LosesHaproxy(const std::string& name) const { return failed.Has(kHaproxyPart + name); }
+
 bool Scenario::LosesMachine(const std::string& host) const {
   return failed.whole_machine && std::any_of(parts.begin(), parts.end(), [&](auto& part) {
            return part.machine == MachineOf(host) && failed.Has(part.name);
@@ -304,16 +307,16 @@ std::vector<ServicePart> PartsOf(const ClusterSnapshot& cluster) {
   for (auto& site : cluster.sites) {
     for (auto& url : site.etcd.endpoints) {
       const auto look = std::ranges::find(site.own_etcd.looks, HostPortOf(url), &EtcdLook::endpoint);
-      add_store_server("etcd ", HostPortOf(url),
+      add_store_server(kEtcdPart, HostPortOf(url),
                        look == site.own_etcd.looks.end() ? Tri() : Tri(look->healthy == true));
     }
     if (site.store_servers)
       for (auto& server : *site.store_servers)
-        add_store_server("store ", ToText(server), site.store_servers_up.at(ToText(server)));
+        add_store_server(kStorePart, ToText(server), site.store_servers_up.at(ToText(server)));
     for (auto& haproxy : site.haproxies) {
       const std::string host = HaproxyHost(haproxy);
-      const auto status = std::ranges::find(cluster.haproxies, HaproxyName(haproxy), &HaproxyStatus::name);
-      add({.name = "HAProxy " + HaproxyName(haproxy),
+      const auto status = std::ranges::find(cluster.haproxies, haproxy.name(), &HaproxyStatus::name);
+      add({.name = kHaproxyPart + haproxy.name(),
            .machine = MachineOf(host),
            .site = SiteOfMemberOn(cluster, host).value_or(site.name),
            .healthy = status == cluster.haproxies.end() ? Tri() : Tri(status->responded)});
@@ -360,7 +363,7 @@ double StoreElectionSeconds(const Scenario& s) {
   for (auto& name : s.site.cluster_sites) {
     const SiteSnapshot& site = s.cluster.site(name);
     for (auto& address : StoreAddresses(site))
-      if (s.failed.Has("etcd " + address) || s.failed.Has("store " + address))
+      if (s.failed.Has(kEtcdPart + address) || s.failed.Has(kStorePart + address))
         timeout_seconds = std::max(timeout_seconds, Seconds(site.store_election_timeout));
   }
   return kTimeoutsPerElection * timeout_seconds;
@@ -378,9 +381,8 @@ double CheckRoutes(const Scenario& s, const MemberList& leaders, Checklist& list
     CheckRoute(s, site, route, leaders, list);
     if (route.kind == RouteKind::kReadOnly) CheckReaders(s, site, route, leaders, list);
     const bool is_virtual = MachineOf(route.host) != "localhost" && !s.KnowsMachine(route.host);
-    const bool loses_proxy = std::any_of(site.haproxies.begin(), site.haproxies.end(), [&](auto& haproxy) {
-      return s.failed.Has("HAProxy " + HaproxyName(haproxy));
-    });
+    const bool loses_proxy = std::any_of(site.haproxies.begin(), site.haproxies.end(),
+                                         [&](auto& haproxy) { return s.LosesHaproxy(haproxy.name()); });
     const bool loses_host = site.route_hosts && std::any_of(site.route_hosts->begin(), site.route_hosts->end(),
                                                             [&](auto& host) { return s.LosesMachine(host); });
     if (is_virtual && (loses_proxy || loses_host)) seconds = kAddressMoveSeconds;
@@ -395,7 +397,7 @@ double MarkDownSeconds(const Scenario& s, const MemberSnapshot& successor, Check
   double seconds = 0;
   bool is_known = false;
   for (auto& haproxy : s.cluster.haproxies) {
-    if (haproxy.site != site.name || s.failed.Has("HAProxy " + haproxy.name)) continue;
+    if (haproxy.site != site.name || s.LosesHaproxy(haproxy.name)) continue;
     for (auto& server : haproxy.servers) {
       if (!server.for_writes || server.member != s.cluster.leader()->label) continue;
       if (!server.fall || server.rise.value_or(0) == 0) continue;

@@ -18,6 +18,7 @@ struct Scenario {
 
   bool Survives(const MemberSnapshot& member) const { return !failed.Has(member.label) && member.IsDistinct(); }
   bool HasPatroni() const;
+  bool LosesHaproxy(const std::string& name) const;
   // Whether the scenario switches off the machine of this host.
   bool LosesMachine(const std::string& host) const;
   // Whether a part of the data set is known to run on the machine of this host.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "common/endpoint/host_port.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
 
 using namespace std::chrono_literals;
@@ -11,13 +10,6 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kForgetHaproxyAfter = 1h;  // a HAProxy that is no longer configured
-
-// The path of a socket, or host:port.
-std::string NameOf(const HaproxyOptions& haproxy) {
-  constexpr std::string_view scheme = "unix:";
-  const std::string& url = haproxy.url;
-  return url.starts_with(scheme) ? url.substr(scheme.size()) : HostPortOf(url);
-}
 
 // Out by an operator's wish; a name that does not resolve is nobody's wish.
 bool TakenOut(const HaproxyServer& server) {
@@ -103,8 +95,8 @@ std::vector<HaproxyStatus> HaproxyFacts::Status(const DataSetOptions& options, c
     for (auto& haproxy : site.haproxies) {
       auto seen = seen_.find({site.name, haproxy.url});
       if (seen == seen_.end() || now - seen->second.end > kHaproxyFresh + held_back) continue;
-      if (!shown.insert({site.name, NameOf(haproxy)}).second) continue;
-      all.push_back({site.name, NameOf(haproxy), seen->second.look.answered, {}});
+      if (!shown.insert({site.name, haproxy.name()}).second) continue;
+      all.push_back({site.name, haproxy.name(), seen->second.look.answered, {}});
       for (auto& server : seen->second.look.servers) {
         const bool for_writes = server.proxy == haproxy.rw_proxy || seen->second.write_proxies.contains(server.proxy);
         HaproxyStatus::Server status{server, {}, {}, {}, for_writes, server.proxy == haproxy.ro_proxy};
