@@ -105,36 +105,21 @@ absl::Status Add(JsonView kv, bool deleted, std::string_view prefix, const Now& 
 
 }  // namespace
 
-std::optional<int> CountEtcdVoters(std::string_view body) {
-  auto json = Parse(body);
-  if (!json.ok()) return std::nullopt;
-  int voters = 0;
-  for (JsonView member : json->view()["members"].Items()) voters += member["isLearner"].Bool() != true;
-  return voters > 0 ? std::optional(voters) : std::nullopt;
-}
-
-std::string EtcdMemberName(std::string_view body, std::string_view member_id) {
-  auto json = Parse(body);
-  if (!json.ok()) return "";
-  for (JsonView member : json->view()["members"].Items())
-    if (member["ID"].String() == member_id) return std::string(member["name"].String().value_or(""));
-  return "";
-}
-
-std::map<std::string, std::string> ParseEtcdVoterUrls(std::string_view body) {
+void ReadEtcdMemberList(std::string_view body, EtcdLook& look) {
   constexpr std::size_t kMostVoters = 16;
-  std::map<std::string, std::string> urls;
   auto json = Parse(body);
-  if (!json.ok()) return urls;
+  if (!json.ok()) return;
   for (JsonView member : json->view()["members"].Items()) {
-    if (member["isLearner"].Bool() == true || urls.size() == kMostVoters) continue;
+    if (member["ID"].String() == look.member_id) look.name = member["name"].String().value_or("");
+    if (member["isLearner"].Bool() == true) continue;
+    look.voters = look.voters.value_or(0) + 1;
+    if (look.voter_urls.size() == kMostVoters) continue;
     for (JsonView announced : member["clientURLs"].Items()) {
       const std::string url(announced.String().value_or(""));
       const std::string scheme = url.starts_with("https://") ? "https://" : "http://";
-      if (url.starts_with(scheme)) urls.emplace(member["ID"].String().value_or(""), scheme + HostPortOf(url));
+      if (url.starts_with(scheme)) look.voter_urls.emplace(member["ID"].String().value_or(""), scheme + HostPortOf(url));
     }
   }
-  return urls;
 }
 
 absl::StatusOr<EtcdLook> ParseEtcdStatus(std::string_view body) {

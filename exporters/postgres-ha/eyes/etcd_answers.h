@@ -45,9 +45,6 @@ std::set<std::string> ParseEtcdScopes(std::string_view body, std::string_view sp
 // The mod_revision of the only key in an answer to POST /v3/kv/range; 0 if the key is not there.
 absl::StatusOr<long long> ParseEtcdRevision(std::string_view body);
 
-// Counts the voting members in a response of /v3/cluster/member/list. Returns nothing if it is not such a response.
-std::optional<int> CountEtcdVoters(std::string_view body);
-// Returns the name of one member in the same response, or an empty string.
-std::string EtcdMemberName(std::string_view body, std::string_view member_id);
-// EtcdLook::voter_urls from the same response, for at most 16 members.
-std::map<std::string, std::string> ParseEtcdVoterUrls(std::string_view body);
+// Adds `voters`, `name` and at most 16 `voter_urls` to a poll that has none yet, from the response to
+// POST /v3/cluster/member/list. Any other response adds nothing.
+void ReadEtcdMemberList(std::string_view body, EtcdLook& look);

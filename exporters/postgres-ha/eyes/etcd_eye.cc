@@ -11,11 +11,7 @@ Next EtcdEye::Look(const Deadline& deadline) {
   EtcdLook look;
   auto status = client_.Look(deadline, look);
   if (look.has_leader == true)
-    if (auto list = client_.Ask("/v3/cluster/member/list", "{}", deadline); list.ok()) {
-      look.voters = CountEtcdVoters(*list);
-      look.name = EtcdMemberName(*list, look.member_id);
-      look.voter_urls = ParseEtcdVoterUrls(*list);
-    }
+    if (auto list = client_.Ask("/v3/cluster/member/list", "{}", deadline); list.ok()) ReadEtcdMemberList(*list, look);
   const Instant end = Clock::now();
   // A member that turns us away (a certificate, a password, a right) may be well: nothing is said of it.
   if (look.answered || absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status))

@@ -192,7 +192,9 @@ TEST(PostgresForecast, MajorityFollowsEtcdsOwnMemberList) {
   unpolled.etcd.pop_back();
   EXPECT_EQ(unpolled.Impact("10.0.0.2"), "unknown");
   EXPECT_EQ(unpolled.Impact("pg2"), "works");
-  EXPECT_EQ(CountEtcdVoters(R"({"members":[{"ID":"1"},{"ID":"2","isLearner":true},{"ID":"3"}]})"), 2);
+  EtcdLook listed;
+  ReadEtcdMemberList(R"({"members":[{"ID":"1"},{"ID":"2","isLearner":true},{"ID":"3"}]})", listed);
+  EXPECT_EQ(listed.voters, 2);
 }
 
 TEST(PostgresForecast, StoreWithHostNamesMayShareAMachineWithAnAddress) {
@@ -216,7 +218,10 @@ TEST(PostgresForecast, EtcdMemberWithTheNameOfAMemberMayShareItsMachine) {
   }
   EXPECT_EQ(c.Impact("10.0.0.2"), "works");
   EXPECT_THAT(c.Without("10.0.0.2").assumptions, testing::Contains(HasSubstr("under another address")));
-  c.etcd[1].name = EtcdMemberName(R"({"members":[{"ID":"1","name":"pg1"},{"ID":"2","name":"pg2"}]})", "2");
+  EtcdLook listed;
+  listed.member_id = "2";
+  ReadEtcdMemberList(R"({"members":[{"ID":"1","name":"pg1"},{"ID":"2","name":"pg2"}]})", listed);
+  c.etcd[1].name = listed.name;
   EXPECT_THAT(c.Without("10.0.0.2").remedy, HasSubstr("in machines"));
   EXPECT_EQ(c.Impact("10.0.0.3"), "works");
 }

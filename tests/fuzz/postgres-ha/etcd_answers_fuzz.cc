@@ -19,9 +19,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (range.ok() && range->looks.at(0).what != DcsLook::What::kConnected) std::abort();
   auto watch = ParseEtcdWatch(text, "/service/sentinel/", now);
   if (watch.ok() && (watch->looks.size() > 1000 || watch->oldest > watch->newest)) std::abort();
-  if (CountEtcdVoters(text) == 0) std::abort();
-  if (EtcdMemberName(text, "1").size() > text.size()) std::abort();
-  if (ParseEtcdVoterUrls(text).size() > 16) std::abort();
+  EtcdLook listed;
+  listed.member_id = "1";
+  ReadEtcdMemberList(text, listed);
+  if (listed.voters == 0 || listed.name.size() > text.size() || listed.voter_urls.size() > 16) std::abort();
   auto bytes = FromBase64(text);
   if (bytes && ToBase64(*bytes).size() != text.size()) std::abort();
   return 0;
