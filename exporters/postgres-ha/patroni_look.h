@@ -23,6 +23,8 @@ struct Promotion {
 };
 // What is in force by /config; absent what could not be read.
 struct PatroniConfig {
+  static constexpr double kDefaultTtlSeconds = 30, kDefaultLoopWaitSeconds = 10, kDefaultRetryTimeoutSeconds = 10;
+
   std::optional<double> ttl_seconds, loop_wait_seconds, retry_timeout_seconds;
   std::optional<long long> maximum_lag_on_failover_bytes;
   std::optional<bool> synchronous_mode, standby_cluster;

@@ -77,9 +77,9 @@ absl::StatusOr<PatroniConfig> ParsePatroniConfig(std::string_view body) {
   if (!json.ok()) return json.status();
   JsonView root = json->view(), standby = root["standby_cluster"];
   PatroniConfig config;
-  config.ttl_seconds = NumberOf(root["ttl"], 30);
-  config.loop_wait_seconds = NumberOf(root["loop_wait"], 10);
-  config.retry_timeout_seconds = NumberOf(root["retry_timeout"], 10);
+  config.ttl_seconds = NumberOf(root["ttl"], PatroniConfig::kDefaultTtlSeconds);
+  config.loop_wait_seconds = NumberOf(root["loop_wait"], PatroniConfig::kDefaultLoopWaitSeconds);
+  config.retry_timeout_seconds = NumberOf(root["retry_timeout"], PatroniConfig::kDefaultRetryTimeoutSeconds);
   config.maximum_lag_on_failover_bytes = IntegerOf(root["maximum_lag_on_failover"], 1 << 20);
   JsonView synchronous = root["synchronous_mode"];
   config.synchronous_mode = synchronous.exists() ? PatroniSwitch(synchronous) : false;

@@ -152,7 +152,7 @@ MemberList ReadersOf(const Scenario& s, const SiteOptions& site) {
   MemberList standbys;
   MemberList offered;
   for (auto& m : s.cluster.members) {
-    if (!m.responds || !m.sql->in_recovery || !m.IsDistinct() || !s.site.SharesClusterWith(m.id.site)) continue;
+    if (!m.RespondsAsStandby() || !m.IsDistinct() || !s.site.SharesClusterWith(m.id.site)) continue;
     standbys.push_back(&m);
     if (IsOfferedToReaders(s, site, m)) offered.push_back(&m);
   }

@@ -103,7 +103,8 @@ void CheckLeaderKeepsLock(const Scenario& s, Checklist& list) {
 // Patroni demotes the leader if the store is without a leader for longer than retry_timeout. Returns the downtime then.
 double DemotionSeconds(const Scenario& s) {
   const double election_seconds = StoreElectionSeconds(s);
-  const bool outlasts_retries = s.config && election_seconds >= s.config->retry_timeout_seconds.value_or(10);
+  const bool outlasts_retries = s.config && election_seconds >= s.config->retry_timeout_seconds.value_or(
+                                                                    PatroniConfig::kDefaultRetryTimeoutSeconds);
   if (!outlasts_retries || !StoreKeepsMajority(s).IsYes()) return 0;
   // The demotion restarts PostgreSQL, and the shutdown waits for the connection to a failed standby.
   const bool loses_standby =

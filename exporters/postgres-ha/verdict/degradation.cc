@@ -160,7 +160,7 @@ Causes OfStandbys(const ClusterSnapshot& cluster) {
   Causes causes;
   const SiteSnapshot& site = cluster.leading_site();
   for (auto& m : cluster.members) {
-    if (!m.responds || !m.sql->in_recovery) continue;
+    if (!m.RespondsAsStandby()) continue;
     if (m.canary.up == false && m.canary.failure && !IsTimeout(m.canary.failure->answer))
       causes.push_back({cause::Of(m.canary.failure->answer), m.label});
     const Cause* why_not = m.prospect && m.patroni.entry && m.id.site == site.name ? m.prospect->why_not : nullptr;

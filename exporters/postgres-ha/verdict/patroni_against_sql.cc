@@ -72,7 +72,7 @@ Prospect OfListed(const Members& members, const MemberId& id, const Roles& roles
   if (m.patroni.watchdog_failed) return {false, &cause::kNoWatchdog};
   if (!Both(replica, runs).IsYes()) return {};
   // In its store it lives on until its entry expires. Who is listed for longer lives, and only we do not reach his Patroni.
-  const Duration ttl = FromSeconds(config ? config->ttl_seconds.value_or(30) : 30);
+  const Duration ttl = FromSeconds((config ? config->ttl_seconds : std::nullopt).value_or(PatroniConfig::kDefaultTtlSeconds));
   const auto silent = m.patroni.silent_since;
   if (silent && *silent <= m.patroni.listed_at && m.patroni.listed_at - *silent <= ttl) return {};
   const Tri answers(AnswersAsStandby(id, m, roles));

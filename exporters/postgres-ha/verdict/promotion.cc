@@ -16,7 +16,8 @@ constexpr double kStandstillSeconds = 2;
 Tri HasRunningPatroni(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const SiteSnapshot& site = cluster.leading_site();
   if (!m.patroni.entry || !site.SharesClusterWith(m.id.site)) return false;
-  const double ttl = site.reported.config.value_or(PatroniConfig()).ttl_seconds.value_or(30);
+  const double ttl =
+      site.reported.config.value_or(PatroniConfig()).ttl_seconds.value_or(PatroniConfig::kDefaultTtlSeconds);
   const auto silent_since = m.patroni.silent_since;
   return silent_since && Seconds(m.patroni.listed_at - *silent_since) <= ttl ? Tri() : Tri(true);
 }
@@ -91,7 +92,7 @@ bool LosesSynchronousStandby(const ClusterSnapshot& cluster, const SynchronousSt
 
 double LoopSeconds(const SiteSnapshot& site) {
   const PatroniConfig* config = site.reported.settings();
-  return config ? config->loop_wait_seconds.value_or(10) : 0;
+  return config ? config->loop_wait_seconds.value_or(PatroniConfig::kDefaultLoopWaitSeconds) : 0;
 }
 
 // A standby follows a new leader in its Patroni's next loop. Its first attempt may come before its slot exists there.
@@ -118,7 +119,8 @@ Tri WouldBePromoted(const MemberSnapshot& member) { return member.prospect ? mem
 double FailoverSeconds(const SiteSnapshot& site) {
   if (site.failover_time) return Seconds(*site.failover_time);
   const PatroniConfig config = site.reported.config.value_or(PatroniConfig());
-  return config.ttl_seconds.value_or(30) + config.loop_wait_seconds.value_or(10) + config.race_backoff_seconds;
+  return config.ttl_seconds.value_or(PatroniConfig::kDefaultTtlSeconds) +
+         config.loop_wait_seconds.value_or(PatroniConfig::kDefaultLoopWaitSeconds) + config.race_backoff_seconds;
 }
 
 bool IsPromotionOverdue(const ClusterSnapshot& cluster) {
@@ -141,7 +143,7 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
   };
   const MemberSnapshot* best = nullptr;
   for (auto& m : cluster.members) {
-    const bool is_standby = m.id != cluster.last_leader && m.responds && m.sql->in_recovery && m.IsDistinct();
+    const bool is_standby = m.id != cluster.last_leader && m.RespondsAsStandby() && m.IsDistinct();
     if (is_standby && available(m) && (best == nullptr || rank(m) < rank(*best))) best = &m;
   }
   return best;

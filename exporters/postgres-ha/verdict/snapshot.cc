@@ -47,7 +47,7 @@ std::optional<Prospect> ProspectOf(const MemberSnapshot& m, const ClusterSnapsho
     if (site.paused()) return Prospect{false, &cause::kPaused};
   } else if (!lists.empty()) {
     return Prospect{false, &cause::kUnlisted};
-  } else if (site.failover_time && m.responds && m.sql->in_recovery) {
+  } else if (site.failover_time && m.RespondsAsStandby()) {
     // The configuration declares another failover manager. Only a standby that is fed without delay counts.
     const bool streams = m.sql->receiving_timeline || IsStreamedTo(m, cluster.now.at) || cluster.state.up == false;
     return streams && m.server.replay_delay_seconds == 0 ? Prospect{true} : Prospect{};

@@ -52,6 +52,7 @@ struct MemberSnapshot : Member {
 
   // Whether the member stands for a server of this data set that no other member stands for.
   bool IsDistinct() const { return !server.foreign && alias_of.empty(); }
+  bool RespondsAsStandby() const { return responds && sql->in_recovery; }
 };
 
 struct SiteSnapshot : SiteOptions {
