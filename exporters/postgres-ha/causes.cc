@@ -124,6 +124,8 @@ const Cause kLowerLimits{"lower_limits",
 const Cause kNotSynchronous{"not_synchronous", "it is not a synchronous standby", "", kCandidate};
 const Cause kTooFarBehind{"too_far_behind", "it is too far behind", "", kCandidate};
 
+bool ConcernsCandidate(const Cause& why) { return why.runbook == kCandidate; }
+
 const Cause kDirectPathFails{"own_way_fails", "it is up, but the exporter cannot reach it directly", "",
                              "PostgresNobodyLooking"};
 const Cause kReadOnlyHidden{"read_only_hidden",

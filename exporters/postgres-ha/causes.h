@@ -37,6 +37,7 @@ extern const Cause kForeign, kAmbiguousIdentity;
 // Why a particular member would not be promoted.
 extern const Cause kOtherSite, kUnlisted, kNoReplica, kNotRunning, kNoFailoverTag, kNoWatchdog, kPatroniSilent,
     kNoResponse, kNoStandby, kLowerLimits, kNotSynchronous, kTooFarBehind;
+bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 
 // Problems while writes work.
 extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails, kReadPortFails;

@@ -107,10 +107,11 @@ std::string TitleOf(const ClusterSnapshot& cluster) { return "PostgreSQL cluster
 ReportCard CardWithCauses(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes, Tri up,
                           std::string lead, std::string_view runbook) {
   ReportCard card = CardOf(TitleOf(cluster), up, std::move(lead), {causes.begin(), causes.end()}, runbook);
-  // The card begins with one row for each cause. The detail goes before the row's full stop.
-  for (std::size_t i = 0; i < causes.size(); ++i)
-    if (std::string& why = card.rows[i].second; !causes[i].detail.empty())
-      why.insert(why.size() - 1, " (" + causes[i].detail + ")");
+  // The card begins with one row for each cause, which lacks the detail.
+  for (std::size_t i = 0; i < causes.size(); ++i) {
+    const std::string why = InWords(std::vector{causes[i]}) + ".";
+    card.rows.at(i).second = causes[i].who.empty() ? Capitalised(why) : why;
+  }
   return card;
 }
 

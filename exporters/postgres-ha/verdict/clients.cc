@@ -4,6 +4,8 @@
 
 namespace {
 
+using Layer = Blockage::Layer;
+
 // Servers and poolers report every two seconds, and a slow poll or two may come in between.
 constexpr Duration kReportInterval = std::chrono::seconds(2);
 constexpr Duration kReportHolds = std::chrono::seconds(10);
@@ -78,7 +80,7 @@ void BlockedClients::ObserveQueue(const MemberId& id, const std::string& label, 
   if (!run.long_since) run.long_since = time.end;
   if (look.in_recovery || time.end - run.since < client_wait()) return;
   Add("locks " + label, {*run.long_since - kReportInterval / 2, time.end},
-      {&cause::kLockQueue, label, StandingQueue{*queue, Seconds(time.end - run.since)}});
+      {Layer::kLocks, &cause::kLockQueue, label, StandingQueue{*queue, Seconds(time.end - run.since)}});
 }
 
 void BlockedClients::ObserveLogin(const MemberId& where, Answer answer, const std::string& error, Instant end) {
@@ -103,7 +105,8 @@ void BlockedClients::ObserveTrust(const MemberId& id, const std::string& label, 
   if (!no_login_since_) no_login_since_ = time.end;
   if (time.end - *no_login_since_ < client_wait()) return;
   Add("certificate", {*no_login_since_, time.end},
-      {&cause::kTlsDistrusted, has_write_port_ ? "write port" : label, *distrusted_.at(entrance).Last()});
+      {Layer::kConnections, &cause::kTlsDistrusted, has_write_port_ ? "write port" : label,
+       *distrusted_.at(entrance).Last()});
 }
 
 void BlockedClients::Observe(const MemberId& id, const std::string& label, const SqlLook& look, PollTime time) {
@@ -113,7 +116,8 @@ void BlockedClients::Observe(const MemberId& id, const std::string& label, const
   if (!look.in_recovery) ObserveTrust(id, label, *look.activity, time);
   // The exporter's own new connections succeed if its role may use the reserved ones.
   if (look.activity->slots_exhausted && !look.in_recovery)
-    Add("slots " + label, {time.begin - kReportInterval, time.end}, {&cause::kNoSessionLeft, label});
+    Add("slots " + label, {time.begin - kReportInterval, time.end},
+        {Layer::kConnections, &cause::kNoSessionLeft, label});
 }
 
 void BlockedClients::Observe(const PoolerLook& look, PollTime time) {
@@ -125,7 +129,7 @@ void BlockedClients::Observe(const PoolerLook& look, PollTime time) {
     PoolRun& run = pools_.try_emplace(name, PoolRun{pool.last_response, time.end, time.end, {}}).first->second;
     if (std::exchange(run.last_response, pool.last_response) != pool.last_response) run.silent_since = time.end;
     if (std::exchange(run.last_seen, time.end) != previous_poll) run.waiting_since = time.end - kReportInterval / 2;
-    const Blockage blockage{&cause::kPoolExhausted, "pool " + name, pool};
+    const Blockage blockage{Layer::kConnections, &cause::kPoolExhausted, "pool " + name, pool};
     const Duration longest_wait = FromSeconds(std::min(pool.longest_wait_seconds, Seconds(kWindow)));
     if (longest_wait >= client_wait())
       Add(blockage.who, {time.end - longest_wait, time.end}, blockage);
@@ -141,7 +145,7 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
   application_seconds_ = Seconds(time.end - time.begin);
   const Cause* failure = CauseOf(look);
   if (failure != nullptr && failure != &cause::kApplicationUnverified)
-    Add("application", {since, time.end}, {failure, application_role_, look.error});
+    Add("application", {since, time.end}, {Layer::kApplication, failure, application_role_, look.error});
 }
 
 ClientsStatus BlockedClients::Status(Instant now) const {
@@ -152,10 +156,7 @@ ClientsStatus BlockedClients::Status(Instant now) const {
     if (blocked < client_wait() || now - record.spans.back().end > kOverAfter) continue;
     status.blockages.emplace_back(record.latest).seconds = Seconds(blocked);
   }
-  // A lock queue fills connections and pools, and any of these fails the application.
-  std::ranges::stable_sort(status.blockages, {}, [&](const Blockage& blockage) {
-    return std::pair(blockage.cause != &cause::kLockQueue, blockage.who == application_role_);
-  });
+  std::ranges::stable_sort(status.blockages, {}, &Blockage::layer);
   for (auto& [id, run] : queues_)
     if (now - run.last_seen <= kReportHolds && run.last_seen - run.since >= client_wait())
       status.lock_queues[id] = {run.queue, Seconds(run.last_seen - run.since)};

@@ -14,6 +14,9 @@ struct StandingQueue : LockQueue {
 
 // Clients have waited or failed for one reason, and still do.
 struct Blockage {
+  // A lock queue fills connections and pools, and any of these fails the application.
+  enum class Layer { kLocks, kConnections, kApplication };
+  Layer layer = Layer::kConnections;
   const Cause* cause = nullptr;
   std::string who = {};
   std::variant<std::string, StandingQueue, PoolerLook::Pool> detail = {};

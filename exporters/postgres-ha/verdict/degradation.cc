@@ -164,7 +164,7 @@ Causes OfStandbys(const ClusterSnapshot& cluster) {
     if (m.canary.up == false && m.canary.failure && !IsTimeout(m.canary.failure->answer))
       causes.push_back({cause::Of(m.canary.failure->answer), m.label});
     const Cause* why_not = m.prospect && m.patroni.entry && m.id.site == site.name ? m.prospect->why_not : nullptr;
-    if (why_not != nullptr && site.failover_candidates == 0 && why_not->runbook == cause::kTooFarBehind.runbook)
+    if (why_not != nullptr && site.failover_candidates == 0 && cause::ConcernsCandidate(*why_not))
       causes.push_back({why_not, m.label});
   }
   return causes;
