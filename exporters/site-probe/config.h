@@ -145,7 +145,7 @@ struct ProviderPolicy {
   bool operator==(const ProviderPolicy&) const = default;
 };
 
-// A tunnel whose state a timer writes to a file. See eyes/wireguard.h.
+// A tunnel whose state a timer writes to a file. See eyes/host_eyes.h.
 struct WireguardPeer {
   std::string name, public_key;
   // A check that goes through the tunnel and so detects a failure first. Empty for none.

@@ -5,7 +5,8 @@
 #include "common/net/ca_store.h"
 #include "common/scrape/wiring.h"
 #include "exporters/site-probe/eyes/check_eyes.h"
-#include "exporters/site-probe/eyes/path_eye.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
+#include "exporters/site-probe/eyes/shared_endpoint.h"
 #include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/verdict/verdict.h"
 

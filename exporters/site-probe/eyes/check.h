@@ -10,6 +10,7 @@
 #include "common/net/certificate.h"
 #include "exporters/site-probe/check_result.h"
 #include "exporters/site-probe/config.h"
+#include "exporters/site-probe/evidence.h"
 #include "exporters/site-probe/reason.h"
 
 // Runs one attempt of a check. Like a new client, it opens a new connection, unless the check keeps its connection.
@@ -58,6 +59,12 @@ CheckResult TryDns(const DnsCheck& check, const NetworkPolicy& network, const De
 Reason ReasonOfLookup(const absl::Status& status);
 // Why a client rejects this certificate.
 Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate);
+// Sends the A and AAAA queries together. The name counts as having no address only if both are answered.
+// If `edns` is given, it selects whether EDNS is used. A timeout inverts it for the next call, because some servers
+// drop queries that they do not understand.
+DnsResult QueryAddresses(const DnsServer& server, const std::string& name, const NetworkPolicy& network,
+                         const Deadline& deadline, bool* edns = nullptr);
+
 // Pings the first of these addresses, and if that fails, the first one of the other IP version.
 CheckResult PingAny(const std::vector<std::string>& addresses, const PingCheck& check, const Deadline& deadline);
 // Whether these bytes, without their IP header, are the reply to the echo request with this number.

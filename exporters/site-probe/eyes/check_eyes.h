@@ -1,18 +1,60 @@
 #pragma once
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "common/deadline.h"
+#include "common/guarded.h"
 #include "common/scrape/scrape.h"
 #include "common/verdict/eye_board.h"
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/evidence.h"
-#include "exporters/site-probe/eyes/poll_schedule.h"
 #include "exporters/site-probe/eyes/shared_endpoint.h"
 
-// The eyes that run the checks of a site. Each has a thread while it polls, so a target that hangs delays no other.
+// The eyes that run checks, and their schedule. Each has a thread while it polls, so a target that hangs delays no
+// other.
+
+// Gives each eye a fixed slot within its interval. Hundreds of checks start together and would otherwise stay together,
+// so their handshakes would delay each other and need all their memory at once. The number of slots is limited, because
+// waking an idle processor costs as much as a quarter of a check.
+class PollSchedule {
+ public:
+  explicit PollSchedule(const std::string& eye) : slot_(static_cast<int>(std::hash<std::string>()(eye) % kSlots)) {}
+
+  // The first slot after a poll that began at `begin`.
+  Instant After(Instant begin, Duration interval) const {
+    return begin + interval - (begin.time_since_epoch() + interval * slot_ / kSlots) % interval;
+  }
+
+ private:
+  static constexpr int kSlots = 100;
+  const int slot_;
+};
+
+// Lets new checks poll before their first regular slot, but only two in a second. A short list thus has its results at
+// once, while a long one reaches its servers hardly faster than it will later. Thread-safe.
+class FirstPolls {
+ public:
+  // When a check that starts `now` polls first. That is `regular` at the latest.
+  Instant Reserve(Instant now, Instant regular) {
+    return next_free_.With([&](Instant& next_free) {
+      const Instant early = std::max(now, next_free);
+      if (regular <= early) return regular;
+      next_free = early + kSpacing;
+      return early;
+    });
+  }
+
+ private:
+  static constexpr Duration kSpacing = std::chrono::milliseconds(500);
+  Guarded<Instant> next_free_{Instant::min()};
+};
 
 // Requests the public URL at one address of a site. While that fails, it polls as fast as the endpoint allows.
 class PublicEye : public Collector {
@@ -32,6 +74,48 @@ class PublicEye : public Collector {
   const Duration interval_;
   const std::shared_ptr<SharedEndpoint> endpoint_;
   const PollSchedule schedule_{site_ + " " + address_};
+};
+
+// Queries one resolver for the public name. If clients use that resolver, it then requests the public URL at the
+// returned addresses, as they would.
+class PathEye : public Collector {
+ public:
+  PathEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, std::string resolver, DnsServer server, bool has_clients,
+          CheckOptions check, SiteAddresses sites, NetworkPolicy network)
+      : board_(std::move(board)),
+        resolver_(std::move(resolver)),
+        server_(std::move(server)),
+        has_clients_(has_clients),
+        check_(std::move(check)),
+        sites_(std::move(sites)),
+        network_(std::move(network)) {}
+  Next Look(const Deadline& deadline) override;
+
+ private:
+  DnsResult Resolve(const Deadline& deadline);
+  bool ReplaceBySiteNames(std::vector<std::string>& addresses, const Deadline& deadline);
+  std::optional<SharedEndpoint::Response> RequestAt(const std::string& address, bool regular, const Deadline& deadline);
+  CheckResult ClassifyForeign(const std::string& address, CheckResult result);
+  std::optional<CheckResult> RequestSite(const std::string& site, const DnsResult& dns, Instant& begin,
+                                         const Deadline& deadline);
+  std::optional<CheckResult> RequestAsClient(const PathLook& look, Instant& begin, const Deadline& deadline);
+  void CheckForeignAddresses(const PathLook& look, const Deadline& deadline);
+  Instant NextPoll(const DnsResult& dns, Instant begin) const;
+
+  const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
+  const std::string resolver_;
+  const DnsServer server_;
+  const bool has_clients_;
+  const CheckOptions check_;
+  const SiteAddresses sites_;
+  const NetworkPolicy network_;
+  const PollSchedule schedule_{resolver_};
+  std::shared_ptr<SharedEndpoint> endpoint_;  // The one that sets the poll rate. May be null.
+  bool edns_ = true;                          // See QueryAddresses().
+  bool maybe_slow_ = false;                   // The last response was late, or the last query timed out.
+  bool had_foreign_addresses_ = false;
+  std::set<std::string> proven_private_addresses_;                  // Foreign ones that have served the exporter.
+  std::map<std::string, std::vector<std::string>> last_addresses_;  // Of the sites that are configured by name.
 };
 
 // The addresses of a checked name besides the one that served. A client falls back to the next address, so a dead
@@ -78,48 +162,4 @@ class CheckEye : public Collector {
   std::optional<Instant> last_begin_;
   KeptConnection connection_{.resumes = true};
   OtherAddresses other_addresses_;
-};
-
-// The eyes that observe the exporter's own host: its network, its clock and its tunnels.
-
-// Polls a reference target outside, to find out whether the exporter's own network works.
-class AnchorEye : public Collector {
- public:
-  AnchorEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, CheckOptions check, NetworkPolicy network)
-      : board_(std::move(board)), check_(std::move(check)), network_(std::move(network)) {
-    network_.ignores_name = true;  // DNS fails together with the network, and only the address can then prove that.
-  }
-  Next Look(const Deadline& deadline) override;
-
- private:
-  const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
-  const CheckOptions check_;
-  NetworkPolicy network_;
-};
-
-// Reads a web server's clock, so that a wrong clock on this host is not mistaken for an invalid certificate.
-class ClockEye : public Collector {
- public:
-  ClockEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, std::string server, HttpCheck check, NetworkPolicy network)
-      : board_(std::move(board)), server_(std::move(server)), check_(std::move(check)), network_(std::move(network)) {}
-  Next Look(const Deadline& deadline) override;
-
- private:
-  const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
-  const std::string server_;
-  const HttpCheck check_;
-  const NetworkPolicy network_;
-  bool succeeded_once_ = false;
-};
-
-// Reads the file with the state of the WireGuard tunnels.
-class WireguardEye : public Collector {
- public:
-  WireguardEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, std::string file)
-      : board_(std::move(board)), file_(std::move(file)) {}
-  Next Look(const Deadline& deadline) override;
-
- private:
-  const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
-  const std::string file_;
 };

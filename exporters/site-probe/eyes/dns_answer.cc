@@ -1,4 +1,3 @@
-#include "exporters/site-probe/eyes/dns_answer.h"
 
 #include <algorithm>
 
@@ -120,16 +119,6 @@ DnsResult QueryAddresses(const DnsServer& server, const std::string& name, const
     dns.detail = "dns " + ToText({server.host, server.port}) + " " + name + ": " + std::string(ReasonWords(reason));
   }
   return dns;
-}
-
-std::string DestinationOf(const DnsResult& dns, const SiteAddresses& sites) {
-  std::string destination;
-  for (auto& address : dns.addresses) {
-    const std::string here = SiteAt(address, sites);
-    if (!destination.empty() && !here.empty() && here != destination) return kSeveralSites;
-    if (!here.empty()) destination = here;
-  }
-  return !destination.empty() ? destination : dns.addresses.empty() ? kNoAddress : kForeignAddress;
 }
 
 CheckResult TryDns(const DnsCheck& check, const NetworkPolicy& network, const Deadline& deadline) {

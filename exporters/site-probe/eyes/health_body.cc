@@ -1,4 +1,4 @@
-#include "exporters/site-probe/eyes/health_body.h"
+#include "exporters/site-probe/eyes/http_parts.h"
 
 #include <algorithm>
 #include <cctype>

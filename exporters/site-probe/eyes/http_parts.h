@@ -1,13 +1,16 @@
 #pragma once
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 #include "common/http/client.h"
+#include "common/json.h"
 #include "exporters/site-probe/check_result.h"
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/reason.h"
 
-// The steps of an HTTP check, which http_check.cc puts together: finding the route, judging the response, and following
-// a redirect.
+// The steps of an HTTP check, which http_check.cc puts together: finding the route, judging the response and its body,
+// and following a redirect.
 
 // The addresses for one request of an HTTP check. The network policy allows all of them.
 struct HttpRoute {
@@ -47,3 +50,22 @@ bool LeadsToSamePage(const std::string& from, const std::string& to);
 
 // Removes the user, password and query, which may be secrets, and shortens the URL for a message.
 std::string PrintableUrl(std::string url);
+
+// The JSON response of a health URL.
+
+// Returns the value at an RFC 6901 path such as "/checks/0/status", or an empty view.
+JsonView JsonAt(JsonView view, std::string_view path);
+
+// Whether a part of the response reports itself as healthy. Healthy values are true, words such as "ok" or "connected",
+// and objects whose "status", "healthy" or "success" is one of these. Unhealthy ones are false, "down" or "error:
+// timeout". A list is healthy if all its items are. The result is absent for "degraded" and for unknown words.
+std::optional<bool> IsHealthy(JsonView value);
+
+struct HealthBody {
+  bool json = false;    // The response is valid JSON.
+  std::string differs;  // The first unexpected value: "/status is degraded, not healthy".
+  // Named by the last segment of the path, or else by the whole path.
+  std::vector<std::pair<std::string, bool>> dependencies;
+  std::string unreported;  // The first dependency whose state the response does not report.
+};
+HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body);

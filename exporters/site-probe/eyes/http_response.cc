@@ -4,7 +4,6 @@
 
 #include "common/text/strings.h"
 #include "exporters/site-probe/eyes/check.h"
-#include "exporters/site-probe/eyes/health_body.h"
 
 namespace {
 

@@ -1,9 +1,10 @@
-#include "exporters/site-probe/eyes/path_eye.h"
+#include "exporters/site-probe/eyes/check_eyes.h"
 
 #include <algorithm>
 
 #include "common/net/net.h"
-#include "exporters/site-probe/eyes/dns_answer.h"
+#include "exporters/site-probe/eyes/check.h"
+#include "exporters/site-probe/eyes/shared_endpoint.h"
 
 using namespace std::chrono_literals;
 
@@ -19,6 +20,18 @@ int Severity(const CheckResult& result) {
   if (outcome == PollOutcome::kRefusingWork || outcome == PollOutcome::kSilent) return 3;
   if (outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError) return 2;
   return result.passed() ? 1 : 0;
+}
+
+// Returns the site to which the addresses belong, even if there are foreign ones among them. Otherwise it returns
+// kSeveralSites, kForeignAddress or kNoAddress.
+std::string DestinationOf(const DnsResult& dns, const SiteAddresses& sites) {
+  std::string destination;
+  for (auto& address : dns.addresses) {
+    const std::string here = SiteAt(address, sites);
+    if (!destination.empty() && !here.empty() && here != destination) return kSeveralSites;
+    if (!here.empty()) destination = here;
+  }
+  return !destination.empty() ? destination : dns.addresses.empty() ? kNoAddress : kForeignAddress;
 }
 
 bool HasPublicAddress(const SiteAddresses& sites) {

@@ -1,4 +1,4 @@
-#include "exporters/site-probe/eyes/wireguard.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
 
 #include <sys/stat.h>
 

@@ -5,8 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/site-probe/config_checks.h"
-#include "exporters/site-probe/eyes/dns_answer.h"
-#include "exporters/site-probe/eyes/health_body.h"
+#include "exporters/site-probe/eyes/http_parts.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
 #include "tests/support/tls_peer.h"

@@ -1,7 +1,7 @@
 // Compares the clock of this host with the clocks of web servers.
 #include <gtest/gtest.h>
 
-#include "exporters/site-probe/eyes/server_time.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/verdict/clock_comparison.h"
 #include "tests/support/peer.h"
 #include "tests/support/times.h"

@@ -1,5 +1,5 @@
 // Tests how a DNS server is queried, and how its responses are interpreted.
-#include "exporters/site-probe/eyes/dns_answer.h"
+#include "exporters/site-probe/eyes/check.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

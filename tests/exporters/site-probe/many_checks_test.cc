@@ -1,7 +1,7 @@
 // Tests configurations with hundreds of checks.
 #include <gtest/gtest.h>
 
-#include "exporters/site-probe/eyes/poll_schedule.h"
+#include "exporters/site-probe/eyes/check_eyes.h"
 #include "tests/exporters/site-probe/replay.h"
 
 namespace many_checks_test {

@@ -1,5 +1,5 @@
 // Tests which addresses the eye of a client path requests. The servers run in the test, on loopback.
-#include "exporters/site-probe/eyes/path_eye.h"
+#include "exporters/site-probe/eyes/check_eyes.h"
 
 #include <gtest/gtest.h>
 

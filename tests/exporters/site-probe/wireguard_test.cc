@@ -1,11 +1,10 @@
-#include "exporters/site-probe/eyes/wireguard.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
 
 #include <gtest/gtest.h>
 #include <utime.h>
 
 #include <cmath>
 
-#include "exporters/site-probe/eyes/check_eyes.h"
 #include "exporters/site-probe/verdict/wireguard_tracker.h"
 #include "tests/exporters/site-probe/replay.h"
 #include "tests/support/files.h"

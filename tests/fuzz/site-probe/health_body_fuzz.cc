@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "exporters/site-probe/eyes/health_body.h"
+#include "exporters/site-probe/eyes/http_parts.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   const std::string body(reinterpret_cast<const char*>(data), size);

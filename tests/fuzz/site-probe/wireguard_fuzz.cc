@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "exporters/site-probe/eyes/wireguard.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   auto state = ParseWireguard(std::string(reinterpret_cast<const char*>(data), size));

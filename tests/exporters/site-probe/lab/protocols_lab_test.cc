@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/site-probe/eyes/check.h"
-#include "exporters/site-probe/eyes/server_time.h"
+#include "exporters/site-probe/eyes/host_eyes.h"
 #include "tests/support/files.h"
 #include "tests/support/loopback.h"
 #include "tests/support/servers.h"
