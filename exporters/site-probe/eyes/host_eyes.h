@@ -1,15 +1,15 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
-#include <optional>
 
+#include "absl/status/statusor.h"
+#include "common/deadline.h"
 #include "common/scrape/scrape.h"
 #include "common/verdict/eye_board.h"
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/evidence.h"
-#include "common/deadline.h"
-#include "absl/status/statusor.h"
 
 // The eyes that observe the exporter's own host: its network, its clock and its tunnels.
 

@@ -1,4 +1,4 @@
-#include "exporters/site-probe/verdict/address_tracker.h"
+#include "exporters/site-probe/verdict/site_tracker.h"
 
 #include <algorithm>
 

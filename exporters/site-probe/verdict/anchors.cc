@@ -1,4 +1,4 @@
-#include "exporters/site-probe/verdict/anchors.h"
+#include "exporters/site-probe/verdict/own_host.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "exporters/site-probe/verdict/clock_comparison.h"
+#include "exporters/site-probe/verdict/own_host.h"
 
 #include <algorithm>
 #include <cmath>

@@ -21,7 +21,7 @@ std::optional<std::string> Winner(const std::map<std::string, int>& votes) {
 
 }  // namespace
 
-void FailoverTracker::ObserveRecordChange(const RecordChange& change, Instant at, const SiteList& sites,
+void FailoverHistory::ObserveRecordChange(const RecordChange& change, Instant at, const SiteList& sites,
                                           const Routing& routing, const Now& now) {
   last_ = FailoverPhases{change.from, change.to, now.Unix(at)};
   ++saved_revision_;
@@ -35,19 +35,19 @@ void FailoverTracker::ObserveRecordChange(const RecordChange& change, Instant at
       ObserveDestination(resolver.name(), resolver.Destination(now.at), last_->dns_flip);
 }
 
-void FailoverTracker::ObserveDestination(const std::string& resolver, const std::string& destination,
+void FailoverHistory::ObserveDestination(const std::string& resolver, const std::string& destination,
                                          double unix_seconds) {
   if (!last_ || destination != last_->to) return;
   if (last_->followed.emplace(resolver, std::max(last_->dns_flip, unix_seconds)).second) ++saved_revision_;
 }
 
-void FailoverTracker::ObserveRecovery(const Outage& outage, const Now& now) {
+void FailoverHistory::ObserveRecovery(const Outage& outage, const Now& now) {
   if (!last_ || last_->restored || now.Unix(outage.Start()) > last_->dns_flip) return;
   last_->restored = now.Unix(outage.End());
   ++saved_revision_;
 }
 
-void FailoverTracker::UpdateActiveSite(const SiteList& sites, const Routing& routing, Service& all_clients,
+void FailoverHistory::UpdateActiveSite(const SiteList& sites, const Routing& routing, Service& all_clients,
                                        const Now& now) {
   const std::map<std::string, int> votes = routing.Votes(sites, now.at);
   // If every resolver spreads its clients over several sites, none of them is the standby.
@@ -64,7 +64,7 @@ void FailoverTracker::UpdateActiveSite(const SiteList& sites, const Routing& rou
   if (IsPreferred(sites, *to, from)) ++failbacks_;
 }
 
-JsonValue FailoverTracker::Save() const {
+JsonValue FailoverHistory::Save() const {
   const FailoverPhases phases = last_.value_or(FailoverPhases());
   return JsonObject{{"from", phases.from},
                     {"to", phases.to},
@@ -75,7 +75,7 @@ JsonValue FailoverTracker::Save() const {
                     {"followed", JsonObject(phases.followed.begin(), phases.followed.end())}};
 }
 
-void FailoverTracker::Restore(JsonView saved) {
+void FailoverHistory::Restore(JsonView saved) {
   last_.reset();
   const std::optional<double> dns_flip = ReadUnixSeconds(saved["dns_flip"]);
   const std::string to(saved["to"].String().value_or(""));

@@ -1,6 +1,6 @@
 #include "exporters/site-probe/verdict/services.h"
 
-#include "exporters/site-probe/verdict/anchors.h"
+#include "exporters/site-probe/verdict/own_host.h"
 
 namespace {
 

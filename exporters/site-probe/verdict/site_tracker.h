@@ -1,14 +1,18 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "common/deadline.h"
 #include "common/endpoint/peer_certificate.h"
 #include "common/verdict/failure_window.h"
+#include "common/verdict/outage.h"
 #include "common/verdict/seen.h"
-#include "exporters/site-probe/verdict/address_tracker.h"
+#include "common/verdict/tri.h"
+#include "exporters/site-probe/config.h"
+#include "exporters/site-probe/evidence.h"
 #include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/snapshot.h"
@@ -69,6 +73,38 @@ class CheckTracker {
 
 using CheckList = NamedList<CheckTracker>;
 void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks);
+
+// Combines the results from the addresses of one site. The site is up if one address is, and fails once all addresses
+// fail that this host can test. A single failing address is reported, because the users sent there are not served.
+class AddressTracker {
+ public:
+  void Configure(const std::vector<std::string>& addresses);
+  // Takes an attempt at one address. Returns the attempt that follows for the site, if one does.
+  std::optional<Attempt> Observe(const std::string& address, Attempt attempt, const CheckResult& result);
+  // Replaces the foreign addresses that a resolver returns together with this site's.
+  void ObserveForeign(const std::string& resolver, const std::map<std::string, std::optional<CheckResult>>& results);
+  void KeepResolvers(const std::vector<ResolverOptions>& resolvers);
+
+  // The foreign addresses that fail, and the site's own that fail while another one is up.
+  std::set<std::string> Broken() const;
+  // See SiteSnapshot::address_up.
+  std::vector<std::pair<std::string, bool>> States() const;
+
+ private:
+  struct Address {
+    Tri up;  // Turns to no after as many consecutive failures as a site needs.
+    int failures = 0;
+    bool has_served = false;
+    bool testable = true;  // A request from this host can prove something.
+  };
+  void UpdateCandidates();
+  bool AnyUp(const std::string& except = "") const;
+
+  std::map<std::string, Address> addresses_;
+  bool any_public_ = false;
+  Sweep sweep_;
+  std::map<std::string, std::map<std::string, int>> foreign_failures_;  // Consecutive ones, by resolver and address.
+};
 
 // The availability of one site: whether it serves the public name at its own addresses. Only the public check decides
 // that. The other checks help to explain a failure.

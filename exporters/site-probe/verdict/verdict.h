@@ -9,15 +9,12 @@
 #include "common/verdict/board.h"
 #include "common/verdict/failure_window.h"
 #include "common/verdict/service_verdict.h"
-#include "exporters/site-probe/verdict/anchors.h"
-#include "exporters/site-probe/verdict/clock_comparison.h"
 #include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
-#include "exporters/site-probe/verdict/reachability.h"
+#include "exporters/site-probe/verdict/own_host.h"
 #include "exporters/site-probe/verdict/routing.h"
 #include "exporters/site-probe/verdict/site_tracker.h"
 #include "exporters/site-probe/verdict/snapshot.h"
-#include "exporters/site-probe/verdict/wireguard_tracker.h"
 
 // Whether clients are served, for each resolver that they use and for all of them together.
 //
@@ -69,7 +66,7 @@ class ClientAvailability {
 };
 
 // Follows clients from one site to another: which site is active, and how the last change of the record went.
-class FailoverTracker {
+class FailoverHistory {
  public:
   // Starts a new timeline.
   void ObserveRecordChange(const RecordChange& change, Instant at, const SiteList& sites, const Routing& routing,
@@ -105,7 +102,7 @@ class FailoverTracker {
 //
 //   1. What does it prove?  ClockComparison, Anchors, Reachability
 //   2. What is up?          SiteTracker, ClientAvailability, WireguardTracker
-//   3. Where do clients go? Routing, NameServers, FailoverTracker, ProviderWatch
+//   3. Where do clients go? Routing, NameServers, FailoverHistory, ProviderWatch
 //
 // The result is a SitesSnapshot, from which page/ renders all output.
 class Sites final : public ServiceVerdict {
@@ -155,7 +152,7 @@ class Sites final : public ServiceVerdict {
 
   Routing routing_;
   NameServers name_servers_;
-  FailoverTracker failovers_;
+  FailoverHistory failovers_;
   ProviderWatch provider_;
 };
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/site-probe/eyes/host_eyes.h"
-#include "exporters/site-probe/verdict/clock_comparison.h"
+#include "exporters/site-probe/verdict/own_host.h"
 #include "tests/support/peer.h"
 #include "tests/support/times.h"
 #include "tests/support/tls_peer.h"

@@ -5,8 +5,8 @@
 #include <functional>
 #include <random>
 
-#include "exporters/site-probe/verdict/address_tracker.h"
 #include "exporters/site-probe/verdict/failure_streak.h"
+#include "exporters/site-probe/verdict/site_tracker.h"
 #include "tests/exporters/site-probe/replay.h"
 
 namespace partial_failure_test {

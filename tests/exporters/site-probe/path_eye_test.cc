@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "exporters/site-probe/verdict/address_tracker.h"
+#include "exporters/site-probe/verdict/site_tracker.h"
 #include "tests/common/dns_peer.h"
 #include "tests/common/isolated.h"
 #include "tests/common/name_server.h"

@@ -2,7 +2,7 @@
 
 #include <random>
 
-#include "exporters/site-probe/verdict/reachability.h"
+#include "exporters/site-probe/verdict/own_host.h"
 #include "tests/exporters/site-probe/replay.h"
 
 namespace verdict_test {

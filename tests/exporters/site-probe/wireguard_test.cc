@@ -5,7 +5,7 @@
 
 #include <cmath>
 
-#include "exporters/site-probe/verdict/wireguard_tracker.h"
+#include "exporters/site-probe/verdict/own_host.h"
 #include "tests/exporters/site-probe/replay.h"
 #include "tests/support/files.h"
 #include "tests/support/times.h"
