@@ -8,8 +8,7 @@
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_eye.h"
 #include "exporters/pihole/eyes/dns_eye.h"
-#include "exporters/pihole/eyes/identity_eye.h"
-#include "exporters/pihole/eyes/upstream_eye.h"
+#include "exporters/pihole/eyes/topology_eyes.h"
 #include "exporters/pihole/page/page.h"
 #include "exporters/pihole/probe/standard_series.h"
 

@@ -9,7 +9,7 @@
 
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_session.h"
-#include "exporters/pihole/eyes/listed_search.h"
+#include "exporters/pihole/eyes/listed_names.h"
 
 struct PollDeadlines {
   Deadline begin;  // after it no request is begun but the first

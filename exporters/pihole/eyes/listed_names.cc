@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "exporters/pihole/eyes/well_known_ads.h"
-
 using namespace std::chrono_literals;
 
 namespace {

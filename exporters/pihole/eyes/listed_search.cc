@@ -1,9 +1,7 @@
-#include "exporters/pihole/eyes/listed_search.h"
+#include "exporters/pihole/eyes/listed_names.h"
 
 #include <algorithm>
 #include <set>
-
-#include "exporters/pihole/eyes/well_known_ads.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/eyes/listed_names.h"
 
 const std::vector<std::string> kWellKnownAds = {"googleads.g.doubleclick.net",
                                                 "pagead2.googlesyndication.com",

@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "exporters/pihole/eyes/dns_eye.h"
-#include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/eyes/listed_names.h"
 #include "tests/exporters/pihole/replay.h"
 
 namespace degradation_test {

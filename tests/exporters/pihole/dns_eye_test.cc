@@ -5,7 +5,7 @@
 
 #include <thread>
 
-#include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/eyes/listed_names.h"
 #include "tests/exporters/pihole/dns_watch.h"
 
 namespace dns_eye_test {

@@ -8,8 +8,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/pihole/eyes/listed_search.h"
-#include "exporters/pihole/eyes/well_known_ads.h"
 #include "tests/exporters/pihole/dns_watch.h"
 #include "tests/exporters/pihole/replay.h"
 

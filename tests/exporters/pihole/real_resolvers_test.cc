@@ -1,8 +1,8 @@
 // Tests the eye against a real resolver, dnsmasq, in unusual set-ups.
 #include <gtest/gtest.h>
 
-#include "exporters/pihole/eyes/upstream_eye.h"
-#include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/eyes/listed_names.h"
+#include "exporters/pihole/eyes/topology_eyes.h"
 #include "exporters/pihole/page/page.h"
 #include "tests/common/dnsmasq.h"
 #include "tests/exporters/pihole/dns_watch.h"

@@ -1,7 +1,7 @@
 // Tests a shared address in front of two Pi-holes.
 #include <gtest/gtest.h>
 
-#include "exporters/pihole/eyes/identity_eye.h"
+#include "exporters/pihole/eyes/topology_eyes.h"
 #include "tests/exporters/pihole/replay.h"
 #include "tests/support/report.h"
 

@@ -10,7 +10,7 @@
 
 #include "common/system/errors.h"
 #include "exporters/pihole/eyes/dns_eye.h"
-#include "exporters/pihole/eyes/well_known_ads.h"
+#include "exporters/pihole/eyes/listed_names.h"
 #include "tests/exporters/pihole/replay.h"
 
 namespace simulation_test {

@@ -1,6 +1,7 @@
-#include "exporters/pihole/eyes/identity_eye.h"
+#include "exporters/pihole/eyes/topology_eyes.h"
 
 #include "common/dns/client.h"
+#include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -45,4 +46,30 @@ Next IdentityEye::Look(const Deadline& deadline) {
   const bool changed = std::exchange(last_, look.same) != look.same;
   board_->Post({{"identity", begin, Clock::now()}, "", std::move(look)});
   return {.status = {}, .at = begin + (changed ? kConfirmAfter : interval_)};
+}
+
+UpstreamEye::UpstreamEye(std::shared_ptr<EyeBoard<PiholeEvidence>> board, std::string pihole, DnsServer upstream,
+                         std::vector<ProbeOptions> probes, Duration interval)
+    : board_(std::move(board)),
+      pihole_(std::move(pihole)),
+      upstream_(std::move(upstream)),
+      probes_(std::move(probes)),
+      interval_(interval) {
+  std::erase_if(probes_, [](auto& probe) {
+    return !probe.mandatory || probe.expect == ProbeExpectation::kBlocked || IsLocalName(probe);
+  });
+}
+
+Next UpstreamEye::Look(const Deadline& deadline) {
+  const Instant begin = Clock::now();
+  std::vector<DnsQuery> queries;
+  queries.reserve(probes_.size());
+  for (auto& probe : probes_) queries.push_back(QueryOf(probe));
+  const std::vector<DnsOutcome> outcomes = AskDnsTogether(upstream_, queries, deadline);
+  bool resolves = !probes_.empty();
+  for (std::size_t i = 0; i < probes_.size(); ++i)
+    resolves = resolves && JudgeAnswer(probes_[i], outcomes[i]).outcome == ProbeOutcome::kPassed;
+  const std::string eye = "upstream " + pihole_ + " " + ToText(HostPort{upstream_.host, upstream_.port});
+  board_->Post({{eye, begin, Clock::now()}, pihole_, UpstreamLook{upstream_, resolves}});
+  return {absl::OkStatus(), begin + interval_};
 }

@@ -9,6 +9,8 @@
 #include "common/scrape/scrape.h"
 #include "exporters/pihole/evidence.h"
 
+// The eyes that find out what lies in front of the Pi-holes and behind them.
+
 // Finds out which Pi-hole holds a shared address, and whether two entries are one server.
 //
 // A Pi-hole reports no identity over DNS, but each query for its counter hits.bind raises that counter. The eye reads
@@ -37,3 +39,20 @@ struct HitCounts {
 };
 // `earlier` is the address that was queried first in each turn.
 bool AreOneServer(const HitCounts& earlier, const HitCounts& later);
+
+// Checks whether an upstream resolves public names. A Pi-hole's counters show that only for the upstream that it
+// prefers. Only forecasts use the result, so a failure is no error: a firewall may admit the Pi-holes alone.
+class UpstreamEye : public Collector {
+ public:
+  // It sends the mandatory ones among `probes` that are for public names and not for ads.
+  UpstreamEye(std::shared_ptr<EyeBoard<PiholeEvidence>> board, std::string pihole, DnsServer upstream,
+              std::vector<ProbeOptions> probes, Duration interval);
+  Next Look(const Deadline& deadline) override;
+
+ private:
+  const std::shared_ptr<EyeBoard<PiholeEvidence>> board_;
+  const std::string pihole_;
+  const DnsServer upstream_;
+  std::vector<ProbeOptions> probes_;
+  const Duration interval_;
+};
