@@ -10,7 +10,7 @@
 #include "exporters/pihole/eyes/dns_eye.h"
 #include "exporters/pihole/eyes/topology_eyes.h"
 #include "exporters/pihole/page/page.h"
-#include "exporters/pihole/probe/standard_series.h"
+#include "exporters/pihole/probe/prober.h"
 
 namespace {
 

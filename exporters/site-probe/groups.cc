@@ -8,6 +8,7 @@
 #include "exporters/site-probe/eyes/host_eyes.h"
 #include "exporters/site-probe/eyes/shared_endpoint.h"
 #include "exporters/site-probe/page/page.h"
+#include "exporters/site-probe/probe/prober.h"
 #include "exporters/site-probe/verdict/verdict.h"
 
 using namespace std::chrono_literals;
@@ -91,25 +92,6 @@ std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
   }
   return targets;
 }
-
-// Serves the latest result of a check, so a scrape causes no request to the checked server.
-class CheckProber : public Prober {
- public:
-  CheckProber(std::shared_ptr<SitesBoard> board, std::string site, CheckOptions check)
-      : board_(std::move(board)), site_(std::move(site)), check_(std::move(check)) {}
-
-  absl::Status Probe(const Deadline&, ProbePage& out) override {
-    const CheckSnapshot latest =
-        board_->With([&](const Sites& sites) { return sites.SnapshotOfCheck(site_, check_.name, Clock::now()); });
-    ExportAsBlackbox(check_, latest, out);
-    return absl::OkStatus();
-  }
-
- private:
-  const std::shared_ptr<SitesBoard> board_;
-  const std::string site_;
-  const CheckOptions check_;
-};
 
 std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<SitesBoard>& board) {
   const SitesOptions all = board->With([](const Sites& sites) { return sites.options(); });

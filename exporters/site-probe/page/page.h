@@ -2,7 +2,6 @@
 #include <vector>
 
 #include "common/metric.h"
-#include "common/scrape/probe_page.h"
 #include "common/verdict/report.h"
 #include "exporters/site-probe/verdict/snapshot.h"
 
@@ -19,7 +18,3 @@ std::vector<Story> Events(const SitesSnapshot& snapshot);
 
 // Predicts the impact of losing each site and each of its machines.
 std::vector<Forecast> Forecasts(const SitesSnapshot& snapshot);
-
-// Adds the latest result of a check under the metric names of blackbox_exporter. Without a recent result it adds
-// nothing, because neither success nor failure would be true.
-void ExportAsBlackbox(const CheckOptions& options, const CheckSnapshot& check, ProbePage& out);

@@ -1,4 +1,4 @@
-#include "exporters/site-probe/page/page.h"
+#include "exporters/site-probe/probe/prober.h"
 
 #include <arpa/inet.h>
 

@@ -1,4 +1,4 @@
-#include "exporters/pihole/probe/standard_series.h"
+#include "exporters/pihole/probe/prober.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The cases of /probe that need no server. lab/blackbox_lab_test.cc compares the others with blackbox_exporter.
-#include "exporters/site-probe/page/page.h"
+#include "exporters/site-probe/probe/prober.h"
 
 #include <gtest/gtest.h>
 
