@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <vector>
 
 #include "common/metric.h"
@@ -9,6 +10,12 @@
 void ExportMetrics(const SitesSnapshot& snapshot, Samples& out);
 // Adds the series of one check. This is a part of ExportMetrics().
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out);
+
+// Values for the rows of metric tables. An empty one yields no sample.
+inline std::optional<double> IfKnown(Tri value) {
+  return value.IsUnknown() ? std::nullopt : std::optional<double>(value.IsYes());
+}
+inline std::optional<double> IfPositive(double value) { return value > 0 ? std::optional(value) : std::nullopt; }
 
 Report StatusReport(const SitesSnapshot& snapshot);
 // The card that states whether the public name works now. This is a part of StatusReport().

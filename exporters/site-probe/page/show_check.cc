@@ -3,13 +3,13 @@
 
 namespace {
 
-const Metric kCheckUp("site_check_up", Type::kGauge,
-                      "Whether the check passes. Absent if unknown, or if the server rejects the exporter.",
-                      "target_site", "check");
-const Metric kCheckPages("site_check_pages", Type::kGauge,
-                         "Present if a failure of the check pages, as its key `page` says.", "target_site", "check");
-const Metric kCheckDuration("site_check_duration_seconds", Type::kGauge, "How long the last attempt took.",
-                            "target_site", "check");
+const MetricTable<CheckResult, 2> kLastAttempt(
+    {"target_site", "check"}, {
+                                  {"site_check_duration_seconds", Type::kGauge, "How long the last attempt took.",
+                                   [](const CheckResult& last) { return Seconds(last.took()); }},
+                                  {"site_http_status_code", Type::kGauge, "The HTTP status of the last response.",
+                                   [](const CheckResult& last) { return IfPositive(last.status); }},
+                              });
 const Metric kCheckPhase("site_check_phase_seconds", Type::kGauge,
                          "The phases of the last attempt, which add up to its duration: resolve, connect, tls, "
                          "wait (for the first byte), transfer. The one in which it failed has the rest.",
@@ -27,7 +27,7 @@ const Metric kCheckCause("site_check_cause_info", Type::kInfo,
                          "Why the check fails, is unknown or needs attention, in the words of the status page. "
                          "`address` is set if only that address of its name fails.",
                          "target_site", "check", "cause", "is", "address");
-const MetricTable<CheckSnapshot, 2> kCheckTimes(
+const MetricTable<CheckSnapshot, 2> kCheck(
     {"target_site", "check"},
     {
         {"site_check_last_success_timestamp_seconds", Type::kGauge, "When the check last passed.",
@@ -36,9 +36,12 @@ const MetricTable<CheckSnapshot, 2> kCheckTimes(
          "When a recently seen certificate becomes overdue for renewal: objectives.certificate before its chain "
          "expires, or at most a quarter of its lifetime if that is below 80 days.",
          &CheckSnapshot::certificate_warning_unix_seconds},
+        {"site_check_pages", Type::kGauge, "Present if a failure of the check pages, as its key `page` says.",
+         [](const CheckSnapshot& check) { return IfPositive(check.pages); }},
+        {"site_check_up", Type::kGauge,
+         "Whether the check passes. Absent if unknown, or if the server rejects the exporter.",
+         [](const CheckSnapshot& check) { return IfKnown(check.up); }},
     });
-const Metric kHttpStatus("site_http_status_code", Type::kGauge, "The HTTP status of the last response.", "target_site",
-                         "check");
 const MetricTable<PeerCertificate, 2> kCertificate(
     {"target_site", "check"},
     {
@@ -64,18 +67,15 @@ const Metric kDependency("site_dependency_up", Type::kGauge,
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out) {
   const std::string& name = check.name;
   for (auto& [reason, count] : check.failures) out.Add(kCheckFailures, {site, name, reason}, count);
-  kCheckTimes.Add(out, {site, name}, check);
+  kCheck.Add(out, {site, name}, check);
   if (check.certificate) kCertificate.Add(out, {site, name}, *check.certificate);
   for (auto& [cause, address] : check.causes) out.Add(kCheckCause, {site, name, cause->name, cause->is, address}, 1);
-  if (check.pages) out.Add(kCheckPages, {site, name}, 1);
   if (!check.fresh) return;
   if (name != kPublicCheck) out.Add(kCheckFailureRatio, {site, name}, check.failure_ratio);
   const CheckResult& last = *check.last;
-  if (!check.up.IsUnknown()) out.Add(kCheckUp, {site, name}, check.up.IsYes());
   if (!last.passed()) out.Add(kFailureReason, {site, name, ReasonName(last.reason)}, 1);
-  out.Add(kCheckDuration, {site, name}, Seconds(last.took()));
+  kLastAttempt.Add(out, {site, name}, last);
   for (std::size_t i = 0; i < last.phases.size(); ++i)
     if (last.phases[i] > Duration::zero()) out.Add(kCheckPhase, {site, name, kCheckPhases[i]}, Seconds(last.phases[i]));
-  if (last.status > 0) out.Add(kHttpStatus, {site, name}, last.status);
   for (auto& [dependency, up] : last.dependencies) out.Add(kDependency, {site, name, dependency}, up);
 }

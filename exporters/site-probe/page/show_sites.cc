@@ -30,28 +30,31 @@ const Metric kFailureShare(
     "Lower bound of the share of requests that failed in the last five minutes while others were "
     "served. Consecutive failures count once, so an outage adds nothing.",
     "target_site");
-const Metric kSlowObjective("site_slow_objective_seconds", Type::kGauge,
-                            "Objective: how long a response from the public URL may take.");
-const Metric kFailbacks("site_failbacks_total", Type::kCounter, "Changes of the active site back to a preferred one.");
-const Metric kDownObjective("site_down_objective_seconds", Type::kGauge,
-                            "Objective: how long a site may be down before an alert pages.");
-const Metric kCertificateObjective("site_certificate_objective_seconds", Type::kGauge,
-                                   "Objective: how long certificates must still be valid.");
-const Metric kOverdueObjective("site_failover_overdue_objective_seconds", Type::kGauge,
-                               "Objective: how late the DNS provider may switch over.");
+const MetricTable<SitesSnapshot> kPublicService(
+    {},
+    {
+        {"site_slow_objective_seconds", Type::kGauge, "Objective: how long a response from the public URL may take.",
+         [](const SitesSnapshot& all) { return Seconds(all.timeout); }},
+        {"site_failover_overdue_objective_seconds", Type::kGauge,
+         "Objective: how late the DNS provider may switch over.",
+         [](const SitesSnapshot& all) { return all.objectives.failover_overdue_seconds; }},
+        {"site_record_ttl_seconds", Type::kGauge, "How long resolvers may keep the record.",
+         [](const SitesSnapshot& all) { return Seconds(all.provider.ttl); }},
+        {"site_failbacks_total", Type::kCounter, "Changes of the active site back to a preferred one.",
+         [](const SitesSnapshot& all) { return all.failovers.failbacks; }},
+    });
+const MetricTable<SiteObjectives> kObjectives(
+    {}, {
+            {"site_down_objective_seconds", Type::kGauge,
+             "Objective: how long a site may be down before an alert pages.", &SiteObjectives::down_seconds},
+            {"site_certificate_objective_seconds", Type::kGauge,
+             "Objective: how long certificates must still be valid.", &SiteObjectives::certificate_seconds},
+        });
 const Metric kAddressUp(
     "site_address_up", Type::kGauge,
     "Whether this address serves the public name. Exported for sites with several addresses, and for a failing "
     "foreign address that DNS returns with them.",
     "target_site", "address");
-
-void ExportObjectives(const SitesSnapshot& snapshot, Samples& out) {
-  out.Add(kDownObjective, snapshot.objectives.down_seconds);
-  out.Add(kCertificateObjective, snapshot.objectives.certificate_seconds);
-  if (snapshot.sites.empty()) return;
-  out.Add(kSlowObjective, Seconds(snapshot.timeout));
-  out.Add(kOverdueObjective, snapshot.objectives.failover_overdue_seconds);
-}
 
 void ExportSite(const SiteSnapshot& site, const SitesSnapshot& snapshot, Samples& out) {
   out.Add(kSiteInfo, {site.name, &site == &snapshot.sites.front() ? "preferred" : "standby"}, 1);
@@ -66,16 +69,23 @@ const Metric kDnsActive("site_dns_active", Type::kStateSet,
                         "Where the resolver sends clients: a site, mixed (several sites), foreign (an address of "
                         "no site) or none. Absent if unknown.",
                         "record", "resolver", "target_site");
-const Metric kDnsTtl("site_dns_ttl_seconds", Type::kGauge, "The TTL in the resolver's last response.", "record",
-                     "resolver");
-const Metric kDnsMaxTtl("site_dns_max_ttl_seconds", Type::kGauge,
-                        "The longest TTL that the resolver has returned. If it exceeds the TTL of the record, its "
-                        "clients follow a failover late.",
-                        "record", "resolver");
-const Metric kDnsChanged("site_dns_change_timestamp_seconds", Type::kGauge,
-                         "When the resolver's destination last changed.", "record", "resolver");
-const Metric kDnsDuration("site_dns_duration_seconds", Type::kGauge, "How long the last response took.", "record",
-                          "resolver");
+const MetricTable<DnsResult, 2> kDnsResponse(
+    {"record", "resolver"},
+    {
+        {"site_dns_ttl_seconds", Type::kGauge, "The TTL in the resolver's last response.", &DnsResult::ttl_seconds},
+        {"site_dns_duration_seconds", Type::kGauge, "How long the last response took.",
+         [](const DnsResult& dns) { return Seconds(dns.took); }},
+    });
+const MetricTable<ResolverSnapshot, 2> kDnsHistory(
+    {"record", "resolver"},
+    {
+        {"site_dns_max_ttl_seconds", Type::kGauge,
+         "The longest TTL that the resolver has returned. If it exceeds the TTL of the record, its clients follow a "
+         "failover late.",
+         [](const ResolverSnapshot& resolver) { return IfPositive(resolver.max_ttl_seconds); }},
+        {"site_dns_change_timestamp_seconds", Type::kGauge, "When the resolver's destination last changed.",
+         &ResolverSnapshot::changed_unix_seconds},
+    });
 const Metric kDnsFailures("site_dns_failures_total", Type::kCounter, "Queries that returned no address, by reason.",
                           "record", "resolver", "reason");
 
@@ -84,15 +94,13 @@ void ExportResolver(const ResolverSnapshot& resolver, const SitesSnapshot& snaps
   const std::string& name = resolver.name;
   out.Add(kResolver, {name, kRoles[static_cast<int>(resolver.role)]}, 1);
   for (auto& [reason, count] : resolver.failures) out.Add(kDnsFailures, {record, name, reason}, count);
-  if (resolver.changed_unix_seconds) out.Add(kDnsChanged, {record, name}, *resolver.changed_unix_seconds);
-  if (resolver.max_ttl_seconds > 0) out.Add(kDnsMaxTtl, {record, name}, resolver.max_ttl_seconds);
+  kDnsHistory.Add(out, {record, name}, resolver);
   if (resolver.destination.empty()) return;
   std::vector<std::string_view> destinations;
   for (auto& site : snapshot.sites) destinations.push_back(site.name);
   destinations.insert(destinations.end(), {kSeveralSites, kForeignAddress, kNoAddress});
   out.AddState(kDnsActive, {record, name, ""}, destinations, resolver.destination);
-  out.Add(kDnsDuration, {record, name}, Seconds(resolver.last->took));
-  if (resolver.last->ttl_seconds) out.Add(kDnsTtl, {record, name}, *resolver.last->ttl_seconds);
+  kDnsResponse.Add(out, {record, name}, *resolver.last);
 }
 
 const Metric kFailoverExpected("site_failover_expected_timestamp_seconds", Type::kGauge,
@@ -103,7 +111,6 @@ const Metric kFailoverExpected("site_failover_expected_timestamp_seconds", Type:
 const Metric kUnexpected("site_failovers_unexpected_total", Type::kCounter,
                          "Changes of the record to this site for which the provider's check gave no reason.",
                          "target_site");
-const Metric kRecordTtl("site_record_ttl_seconds", Type::kGauge, "How long resolvers may keep the record.");
 const Metric kFailoverPhase("site_failover_phase_timestamp_seconds", Type::kGauge,
                             "When each phase of the last failover, switchover or failback was reached: first_failure, "
                             "declared, dns_flip, restored (all clients are served).",
@@ -113,8 +120,6 @@ const Metric kPropagation("site_failover_propagation_seconds", Type::kGauge,
 
 void ExportFailovers(const SitesSnapshot& snapshot, Samples& out) {
   out.AddState(kMode, {""}, kModes, kModes[static_cast<std::size_t>(snapshot.mode)]);
-  out.Add(kFailbacks, snapshot.failovers.failbacks);
-  out.Add(kRecordTtl, Seconds(snapshot.provider.ttl));
   for (auto& [site, count] : snapshot.failovers.unexpected) out.Add(kUnexpected, {site}, count);
   const SiteSnapshot* in_record = snapshot.FindSite(snapshot.record_site);
   if (in_record != nullptr && in_record->failover_deadline && !in_record->failover_deadline->missed.IsUnknown())
@@ -141,14 +146,15 @@ void ExportAnchors(const AnchorsSnapshot& anchors, Samples& out) {
 
 const Metric kTunnelUp("site_wireguard_up", Type::kGauge,
                        "Whether the tunnel to the peer is up. Absent if it is idle, which proves nothing.", "peer");
-const Metric kHandshake("site_wireguard_handshake_timestamp_seconds", Type::kGauge,
-                        "When the last handshake with the peer was. Absent: never.", "peer");
-const MetricTable<WireguardPeerState, 1> kTraffic(
+const MetricTable<WireguardPeerState, 1> kTunnel(
     {"peer"},
     {
         {"site_wireguard_received_bytes_total", Type::kCounter, "Bytes received from the peer.",
          &WireguardPeerState::received_bytes},
         {"site_wireguard_sent_bytes_total", Type::kCounter, "Bytes sent to the peer.", &WireguardPeerState::sent_bytes},
+        {"site_wireguard_handshake_timestamp_seconds", Type::kGauge,
+         "When the last handshake with the peer was. Absent: never.",
+         [](const WireguardPeerState& peer) { return IfPositive(peer.handshake_unix_seconds); }},
     });
 const Metric kReadable("site_wireguard_source_up", Type::kGauge,
                        "Whether the file with the state of the tunnels can be read, and is fresh.");
@@ -157,13 +163,12 @@ void ExportWireguard(const WireguardSnapshot& wireguard, Samples& out) {
   out.Add(kReadable, wireguard.source_up);
   for (auto& [name, up, state] : wireguard.peers) {
     if (!up.IsUnknown()) out.Add(kTunnelUp, {name}, up.IsYes());
-    if (!state) continue;
-    if (state->handshake_unix_seconds > 0) out.Add(kHandshake, {name}, state->handshake_unix_seconds);
-    kTraffic.Add(out, {name}, *state);
+    if (state) kTunnel.Add(out, {name}, *state);
   }
 }
 
 void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
+  kPublicService.Add(out, {}, snapshot);
   if (!snapshot.observer_site.empty()) out.Add(kObserver, {snapshot.observer_site}, 1);
   // Without a resolver of clients, the service for all clients is not measured.
   if (!snapshot.paths.empty()) {
@@ -187,7 +192,7 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
 }  // namespace
 
 void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
-  ExportObjectives(snapshot, out);
+  kObjectives.Add(out, {}, snapshot.objectives);
   ExportAnchors(snapshot.anchors, out);
   if (snapshot.wireguard) ExportWireguard(*snapshot.wireguard, out);
   if (!snapshot.sites.empty()) ExportSites(snapshot, out);
