@@ -12,8 +12,8 @@
 void ShowQueries(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out);
 // pihole_dns_replies_total, pihole_dns_cache_entries, pihole_upstream_queries, _response_seconds
 void ShowReplies(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out);
-// pihole_gravity_*, pihole_lists*, pihole_domain_rules, pihole_groups
+// pihole_gravity_*, pihole_lists*, pihole_domain_rules
 void ShowGravity(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out);
 // pihole_messages, pihole_api_sessions*, pihole_component_info, pihole_update_available,
-// pihole_database_*, pihole_host_*, pihole_privacy_level
+// pihole_database_*, pihole_host_*, pihole_privacy_level, pihole_groups
 void ShowSystem(const std::string& pihole, const ApiSnapshot& api, const Now& now, Samples& out);

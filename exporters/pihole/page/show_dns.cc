@@ -4,23 +4,39 @@
 
 namespace {
 
-const Metric kSuccess("pihole_probe_success", Type::kGauge,
-                      "Whether the last probe passed. Absent if the response is inconclusive, for example because this "
-                      "Pi-hole blocks the name.",
-                      "pihole", "probe", "transport");
-const Metric kProbeDuration("pihole_probe_duration_seconds", Type::kGauge, "How long the last answered probe took.",
-                            "pihole", "probe", "transport");
+std::optional<bool> SuccessOf(const ProbeSeen& seen) {
+  if (seen.outcome == ProbeOutcome::kPassed) return true;
+  return IsFailure(seen.outcome) ? std::optional(false) : std::nullopt;
+}
+
+const MetricTable<ProbeSeen, 3> kProbeResult({"pihole", "probe", "transport"},
+                                             {
+                                                 {"pihole_probe_success", Type::kGauge,
+                                                  "Whether the last probe passed. Absent if the response is "
+                                                  "inconclusive, for example because this Pi-hole blocks the name.",
+                                                  SuccessOf},
+                                                 {"pihole_probe_duration_seconds", Type::kGauge,
+                                                  "How long the last answered probe took.", &ProbeSeen::seconds},
+                                             });
 const Metric kFailures("pihole_probe_failures_total", Type::kCounter, "Failed probes, by reason.", "pihole", "probe",
                        "reason");
-const Metric kTtl("pihole_probe_answer_ttl_seconds", Type::kGauge, "TTL of the last answer.", "pihole", "probe");
-const Metric kStale("pihole_probe_answer_stale", Type::kGauge,
-                    "Whether the last answer was an expired one from the cache. For a probe that expects an address, 1 "
-                    "means that the repeated query also got an expired answer, so the upstream does not respond.",
-                    "pihole", "probe");
-const Metric kPassed("pihole_probe_last_success_timestamp_seconds", Type::kGauge, "When the probe last passed.",
-                     "pihole", "probe");
-const Metric kInterval("pihole_probe_interval_seconds", Type::kGauge,
-                       "How often the probe is sent in normal operation.", "pihole", "probe");
+const MetricTable<ProbeSeen, 2> kProbeAnswer(
+    {"pihole", "probe"},
+    {
+        {"pihole_probe_answer_ttl_seconds", Type::kGauge, "TTL of the last answer.", &ProbeSeen::ttl_seconds},
+        {"pihole_probe_answer_stale", Type::kGauge,
+         "Whether the last answer was an expired one from the cache. For a probe that expects an address, 1 means that "
+         "the repeated query also got an expired answer, so the upstream does not respond.",
+         [](const ProbeSeen& seen) { return seen.answered ? std::optional(seen.stale) : std::nullopt; }},
+    });
+const MetricTable<DnsFacts::Probe, 2> kProbe(
+    {"pihole", "probe"},
+    {
+        {"pihole_probe_last_success_timestamp_seconds", Type::kGauge, "When the probe last passed.",
+         [](const DnsFacts::Probe& probe) { return probe.seen.passed_unix_seconds; }},
+        {"pihole_probe_interval_seconds", Type::kGauge, "How often the probe is sent in normal operation.",
+         [](const DnsFacts::Probe& probe) { return Seconds(probe.options.interval); }},
+    });
 const Metric kSent("pihole_probes_sent_total", Type::kCounter,
                    "DNS queries that the exporter sent. Except for those for pi.hole, they count in the Pi-hole's "
                    "statistics.",
@@ -35,20 +51,25 @@ const MetricTable<DnsFacts::Sent, 1> kOwnQueries(
          "The exporter's own DNS queries that were blocked as expected. pihole_queries_observed_total includes them.",
          &DnsFacts::Sent::blocked},
     });
-const Metric kHits("pihole_dns_cache_hits_total", Type::kCounter,
-                   "Queries answered without an upstream since FTL started (CHAOS hits.bind): cached, local and "
-                   "blocked names.",
-                   "pihole");
-const Metric kMisses("pihole_dns_cache_misses_total", Type::kCounter,
-                     "Queries forwarded upstream since FTL started (CHAOS misses.bind).", "pihole");
-const Metric kUpstreamSent("pihole_upstream_sent_total", Type::kCounter,
-                           "Queries sent to the upstream since FTL started (CHAOS servers.bind).", "pihole",
-                           "upstream");
-const Metric kUpstreamFailed("pihole_upstream_failed_total", Type::kCounter,
-                             "Queries that the upstream answered with SERVFAIL, or refused while another upstream was "
-                             "available. FTL counts neither timeouts nor refusals by the only upstream: see "
-                             "ha_cause_info.",
-                             "pihole", "upstream");
+const MetricTable<ChaosCounters, 1> kChaos(
+    {"pihole"},
+    {
+        {"pihole_dns_cache_hits_total", Type::kCounter,
+         "Queries answered without an upstream since FTL started (CHAOS hits.bind): cached, local and blocked names.",
+         &ChaosCounters::hits},
+        {"pihole_dns_cache_misses_total", Type::kCounter,
+         "Queries forwarded upstream since FTL started (CHAOS misses.bind).", &ChaosCounters::misses},
+    });
+const MetricTable<UpstreamCounters, 2> kUpstreamCounters(
+    {"pihole", "upstream"},
+    {
+        {"pihole_upstream_sent_total", Type::kCounter,
+         "Queries sent to the upstream since FTL started (CHAOS servers.bind).", &UpstreamCounters::sent},
+        {"pihole_upstream_failed_total", Type::kCounter,
+         "Queries that the upstream answered with SERVFAIL, or refused while another upstream was available. FTL "
+         "counts neither timeouts nor refusals by the only upstream: see ha_cause_info.",
+         &UpstreamCounters::failed},
+    });
 const Metric kFtlInfo("pihole_ftl_info", Type::kInfo, "Version of FTL (CHAOS version.ftl).", "pihole", "version");
 
 const MetricTable<CacheFacts::Counters, 1> kCache(
@@ -65,15 +86,10 @@ const MetricTable<CacheFacts::Counters, 1> kCache(
 std::string_view TransportName(DnsTransport transport) { return transport == DnsTransport::kTcp ? "tcp" : "udp"; }
 
 void ExportChaos(const std::string& pihole, const ChaosCounters& chaos, Samples& out) {
-  auto number = [](long long n) { return static_cast<double>(n); };
-  if (chaos.hits) out.Add(kHits, {pihole}, number(*chaos.hits));
-  if (chaos.misses) out.Add(kMisses, {pihole}, number(*chaos.misses));
+  kChaos.Add(out, {pihole}, chaos);
   if (chaos.version) out.Add(kFtlInfo, {pihole, *chaos.version}, 1);
   if (!chaos.upstreams) return;
-  for (auto& upstream : *chaos.upstreams) {
-    out.Add(kUpstreamSent, {pihole, upstream.upstream}, number(upstream.sent));
-    out.Add(kUpstreamFailed, {pihole, upstream.upstream}, number(upstream.failed));
-  }
+  for (auto& upstream : *chaos.upstreams) kUpstreamCounters.Add(out, {pihole, upstream.upstream}, upstream);
 }
 
 }  // namespace
@@ -84,17 +100,12 @@ void ExportDns(const std::string& pihole, const DnsFacts& dns, const Now& now, S
   kOwnQueries.Add(out, {pihole}, dns.sent());
   for (auto& probe : dns.probes()) {
     const std::string& name = probe.options.name;
-    out.Add(kInterval, {pihole, name}, Seconds(probe.options.interval));
+    kProbe.Add(out, {pihole, name}, probe);
     for (auto& [reason, n] : probe.seen.failures) out.Add(kFailures, {pihole, name, reason}, n);
-    if (auto passed = probe.seen.passed_unix_seconds) out.Add(kPassed, {pihole, name}, *passed);
     const ProbeSeen* last = probe.seen.last.At(now.at);
     if (last == nullptr) continue;
-    const std::string_view transport = TransportName(last->transport);
-    if (last->outcome == ProbeOutcome::kPassed || IsFailure(last->outcome))
-      out.Add(kSuccess, {pihole, name, transport}, last->outcome == ProbeOutcome::kPassed);
-    if (last->seconds) out.Add(kProbeDuration, {pihole, name, transport}, *last->seconds);
-    if (last->ttl_seconds) out.Add(kTtl, {pihole, name}, *last->ttl_seconds);
-    if (last->answered) out.Add(kStale, {pihole, name}, last->stale);
+    kProbeResult.Add(out, {pihole, name, TransportName(last->transport)}, *last);
+    kProbeAnswer.Add(out, {pihole, name}, *last);
   }
   if (const ChaosCounters* chaos = dns.chaos(now.at)) ExportChaos(pihole, *chaos, out);
 }

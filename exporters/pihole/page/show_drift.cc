@@ -1,13 +1,18 @@
 // The metrics of how a Pi-hole's settings differ from those of the reference.
+#include "common/metric_table.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {
 
-const Metric kFingerprint("pihole_config_fingerprint", Type::kGauge,
-                          "A number that is equal for Pi-holes with equal settings of this kind, also "
-                          "across exporters.",
-                          "pihole", "component");
-const Metric kItems("pihole_config_items", Type::kGauge, "Settings of this kind.", "pihole", "component");
+const MetricTable<ComponentItems, 2> kSettings(
+    {"pihole", "component"},
+    {
+        {"pihole_config_fingerprint", Type::kGauge,
+         "A number that is equal for Pi-holes with equal settings of this kind, also across exporters.",
+         &ComponentItems::fingerprint},
+        {"pihole_config_items", Type::kGauge, "Settings of this kind.",
+         [](const ComponentItems& component) { return component.items.size(); }},
+    });
 const Metric kChecked("pihole_config_check_timestamp_seconds", Type::kGauge, "When the settings were last read.",
                       "pihole");
 const Metric kDrift("pihole_config_drift_items", Type::kGauge,
@@ -27,8 +32,7 @@ void ExportDrift(const std::string& pihole, const DriftFacts& drift, const std::
   if (items == nullptr) return;
   const ConfigItems* wanted = pihole == reference ? nullptr : drift.Fresh(reference, now.at);
   for (auto& [component, own] : *items) {
-    out.Add(kFingerprint, {pihole, component}, static_cast<double>(own.fingerprint));
-    out.Add(kItems, {pihole, component}, static_cast<double>(own.items.size()));
+    kSettings.Add(out, {pihole, component}, own);
     if (wanted == nullptr || !wanted->contains(component)) continue;
     out.Add(kDrift, {pihole, component, reference}, static_cast<double>(DifferingItems(own, wanted->at(component))));
     if (auto since = drift.DiffersSince(reference, pihole, component))

@@ -3,6 +3,7 @@
 #include <map>
 #include <tuple>
 
+#include "common/metric_table.h"
 #include "exporters/pihole/page/show_details.h"
 
 namespace {
@@ -10,11 +11,12 @@ namespace {
 const Metric kUp("pihole_gravity_up", Type::kGauge,
                  "Whether FTL can read its database of blocklists. If not, nothing is blocked.",
                  "pihole");
-const Metric kDomains("pihole_gravity_domains", Type::kGauge, "Names on the blocklists.", "pihole");
-const Metric kUpdate("pihole_gravity_last_update_timestamp_seconds", Type::kGauge,
-                     "When the blocklists were last updated as a whole. To see whether they are in effect, use "
-                     "ha_service_up.",
-                     "pihole");
+const MetricTable<QuerySummary, 1> kGravity({"pihole"}, {
+    {"pihole_gravity_domains", Type::kGauge, "Names on the blocklists.", &QuerySummary::gravity_domains},
+    {"pihole_gravity_last_update_timestamp_seconds", Type::kGauge,
+     "When the blocklists were last updated as a whole. To see whether they are in effect, use ha_service_up.",
+     &QuerySummary::gravity_update_unix},
+});
 const Metric kLists("pihole_lists", Type::kGauge,
                     "Lists by the result of their last download: unknown, updated, unchanged, "
                     "failed_cached (the old copy is used), failed_empty.",
@@ -23,7 +25,6 @@ const Metric kOldest("pihole_lists_oldest_update_timestamp_seconds", Type::kGaug
                      "When the enabled list with the oldest data was last updated.", "pihole");
 const Metric kRules("pihole_domain_rules", Type::kGauge, "Rules for single names and patterns.",
                     "pihole", "type", "kind", "enabled");
-const Metric kGroups("pihole_groups", Type::kGauge, "Client groups.", "pihole");
 
 void ShowLists(const std::string& pihole, const std::vector<ListAnswer>& lists, Samples& out) {
   std::map<std::tuple<std::string, bool, std::string>, double> counts;
@@ -41,7 +42,6 @@ void ShowLists(const std::string& pihole, const std::vector<ListAnswer>& lists, 
 }
 
 void ShowFtl(const std::string& pihole, const FtlAnswer& ftl, Samples& out) {
-  if (ftl.groups) out.Add(kGroups, {pihole}, *ftl.groups);
   for (auto& rules : ftl.rules) {
     out.Add(kRules, {pihole, rules.type, rules.kind, "true"}, rules.enabled);
     if (rules.disabled) out.Add(kRules, {pihole, rules.type, rules.kind, "false"}, *rules.disabled);
@@ -60,7 +60,5 @@ void ShowGravity(const std::string& pihole, const ApiSnapshot& api, const Now& n
   auto lists = api.paths.find("/api/lists");
   const bool* listed = lists == api.paths.end() ? nullptr : lists->second.Fresh(now.at);
   if (failed || (summary && summary->gravity_domains && (listed == nullptr || *listed))) out.Add(kUp, {pihole}, !failed);
-  if (summary == nullptr) return;
-  if (summary->gravity_domains) out.Add(kDomains, {pihole}, *summary->gravity_domains);
-  if (summary->gravity_update_unix) out.Add(kUpdate, {pihole}, *summary->gravity_update_unix);
+  if (summary) kGravity.Add(out, {pihole}, *summary);
 }

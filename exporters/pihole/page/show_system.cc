@@ -21,8 +21,11 @@ const Metric kSize("pihole_database_size_bytes", Type::kGauge,
                    "Size of the query database.", "pihole");
 const Metric kStored("pihole_database_queries", Type::kGauge, "Stored queries.", "pihole",
                      "where");
-const Metric kPrivacy("pihole_privacy_level", Type::kGauge,
-                      "FTL's privacy level: 0 hides nothing, 3 everything.", "pihole");
+const MetricTable<FtlAnswer, 1> kFtl({"pihole"}, {
+    {"pihole_privacy_level", Type::kGauge, "FTL's privacy level: 0 hides nothing, 3 everything.",
+     &FtlAnswer::privacy_level},
+    {"pihole_groups", Type::kGauge, "Client groups.", &FtlAnswer::groups},
+});
 const Metric kMemory("pihole_host_memory_bytes", Type::kGauge, "Memory of the Pi-hole's host.",
                      "pihole", "state");
 const MetricTable<SystemAnswer, 1> kHost({"pihole"}, {
@@ -66,7 +69,7 @@ void ShowSystem(const std::string& pihole, const ApiSnapshot& api, const Now& no
   }
   if (auto* max = api.seats_max.Fresh(now.at)) add(kSeatsMax, *max);
   if (auto* version = api.version.Fresh(now.at)) ShowVersions(pihole, *version, out);
-  if (auto* ftl = api.ftl.Fresh(now.at)) add(kPrivacy, ftl->privacy_level);
+  if (auto* ftl = api.ftl.Fresh(now.at)) kFtl.Add(out, {pihole}, *ftl);
   if (auto* database = api.database.Fresh(now.at)) {
     add(kSize, database->bytes);
     add(kStored, "memory", database->queries_memory);
