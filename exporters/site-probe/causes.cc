@@ -80,9 +80,11 @@ constexpr Cause kPathUnproven{"path_unproven", "sends clients to an address that
 
 const Cause& CauseOf(Reason reason) {
   static const auto* all = [] {
-    auto* causes = new std::vector<Cause>{{ReasonName(Reason::kPassed), ReasonWords(Reason::kPassed), "", ""}};
-    for (auto name : ReasonNames())
-      causes->push_back({name, ReasonWords(static_cast<Reason>(causes->size())), "", "SiteDown"});
+    auto* causes = new std::vector<Cause>();
+    for (int i = 0; i <= static_cast<int>(Reason::kLocalError); ++i) {
+      const auto each = static_cast<Reason>(i);
+      causes->push_back({ReasonName(each), ReasonWords(each), "", each == Reason::kPassed ? "" : "SiteDown"});
+    }
     Cause& clock = (*causes)[static_cast<std::size_t>(Reason::kClockWrong)];
     clock.do_now = "Set the clock of the exporter's host.";
     clock.runbook = "SiteNobodyLooking";

@@ -10,14 +10,23 @@ bool IsDenial(int http_status) {
 }
 
 PollOutcome CheckResult::outcome() const {
-  const bool untrusted = reason == Reason::kCertificateSelfSigned || reason == Reason::kCertificateUntrusted;
+  const bool outside_ca_file = HasUnknownIssuer(reason) && by_ca_file;
   // This also applies to the provider check, because a filter may admit the provider but not the exporter.
   const bool denied = reason == Reason::kStatus && IsDenial(status);
-  return (untrusted && by_ca_file) || denied ? PollOutcome::kRejectsExporter : OutcomeOf(reason);
+  return outside_ca_file || denied ? PollOutcome::kRejectsExporter : OutcomeOf(reason);
 }
 
 bool CheckResult::rejected() const {
   return reason == Reason::kDenied || reason == Reason::kDnsRefused || (!passed() && IsDenial(status));
+}
+
+bool CheckResult::forbidden() const {
+  constexpr int kTooManyRequests = 429;
+  return reason == Reason::kDenied && status != kTooManyRequests;
+}
+
+bool CheckResult::has_bad_certificate() const {
+  return !passed() && certificate && certificate->fault != CertificateFault::kNone;
 }
 
 Duration CheckResult::took() const { return std::accumulate(phases.begin(), phases.end(), Duration::zero()); }

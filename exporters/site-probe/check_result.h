@@ -52,6 +52,10 @@ struct CheckResult {
   PollOutcome outcome() const;
   // Whether the server rejects or rate-limits the exporter, so that an early retry can only do harm.
   bool rejected() const;
+  // Whether the server denies the request itself. A rate limit does not, because it is aimed at this client.
+  bool forbidden() const;
+  // Whether the attempt failed with a certificate that is not valid.
+  bool has_bad_certificate() const;
   Duration took() const;
   // The result as the log and the status page report it.
   absl::Status ToStatus() const;

@@ -90,13 +90,3 @@ static_assert(InOrder());
 std::string_view ReasonName(Reason reason) { return RowOf(reason).name; }
 std::string_view ReasonWords(Reason reason) { return RowOf(reason).words; }
 PollOutcome OutcomeOf(Reason reason) { return RowOf(reason).outcome; }
-
-const std::vector<std::string_view>& ReasonNames() {
-  static const auto* names = [] {
-    auto* all = new std::vector<std::string_view>();
-    for (auto& row : kRows)
-      if (row.reason != Reason::kPassed) all->push_back(row.name);
-    return all;
-  }();
-  return *names;
-}

@@ -1,6 +1,5 @@
 #pragma once
 #include <string_view>
-#include <vector>
 
 #include "common/verdict/proof.h"
 
@@ -62,10 +61,9 @@ enum class Reason {
   kLocalError,  // No descriptors, no memory, or an unreadable file.
 };
 
-std::string_view ReasonName(Reason reason);          // "certificate_expired"
-std::string_view ReasonWords(Reason reason);         // "the certificate has expired"
-PollOutcome OutcomeOf(Reason reason);                // What it means for the service.
-const std::vector<std::string_view>& ReasonNames();  // All except "passed".
+std::string_view ReasonName(Reason reason);   // "certificate_expired"
+std::string_view ReasonWords(Reason reason);  // "the certificate has expired"
+PollOutcome OutcomeOf(Reason reason);         // What it means for the service.
 
 // Whether a certificate was rejected because this host does not trust its issuer.
 constexpr bool HasUnknownIssuer(Reason reason) {

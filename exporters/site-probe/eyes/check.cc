@@ -1,5 +1,6 @@
 #include "exporters/site-probe/eyes/check.h"
 
+#include "common/net/ca_store.h"
 #include "common/system/network_fault.h"
 
 Reason ReasonOfLookup(const absl::Status& status) {
@@ -9,6 +10,14 @@ Reason ReasonOfLookup(const absl::Status& status) {
   if (absl::IsResourceExhausted(status)) return Reason::kLocalError;
   const bool gone = NetworkFaultOf(status) == NetworkFault::kNoSuchName;
   return gone ? Reason::kNameNotFound : Reason::kNameTimeout;
+}
+
+CheckResult FailedLookup(const absl::Status& status, Duration took) {
+  CheckResult result;
+  result.reason = ReasonOfLookup(status);
+  result.detail = std::string(status.message());
+  result.phases[0] = took;
+  return result;
 }
 
 Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate) {
@@ -25,6 +34,14 @@ Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate) {
       return Reason::kCertificateWrongName;
     default:
       return Reason::kCertificateRefused;
+  }
+}
+
+void JudgeTrust(const TlsOptions& tls, CheckResult& result) {
+  result.by_ca_file = !tls.ca_file.empty();
+  if (result.reason == Reason::kCertificateUntrusted && !result.by_ca_file && !HasSystemCas()) {
+    result.reason = Reason::kLocalError;
+    result.detail = "this host has no CA certificates (package ca-certificates)";
   }
 }
 

@@ -57,8 +57,12 @@ CheckResult TryDns(const DnsCheck& check, const NetworkPolicy& network, const De
 
 // Classifies an error of AddressesOf() or VisitorAddressesOf().
 Reason ReasonOfLookup(const absl::Status& status);
+// The result of an attempt whose lookup failed after `took`.
+CheckResult FailedLookup(const absl::Status& status, Duration took);
 // Why a client rejects this certificate.
 Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate);
+// If the attempt failed because of an unknown issuer, determines whether the exporter's own CAs may be the cause.
+void JudgeTrust(const TlsOptions& tls, CheckResult& result);
 // Sends the A and AAAA queries together. The name counts as having no address only if both are answered.
 // If `edns` is given, it selects whether EDNS is used. A timeout inverts it for the next call, because some servers
 // drop queries that they do not understand.

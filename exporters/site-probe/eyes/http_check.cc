@@ -3,7 +3,6 @@
 
 #include "common/endpoint/host_port.h"
 #include "common/http/client.h"
-#include "common/net/ca_store.h"
 #include "common/net/net.h"
 #include "common/text/strings.h"
 #include "exporters/site-probe/eyes/check.h"
@@ -102,10 +101,9 @@ class HttpAttempt {
     last.wire.address = result_.wire.address;
     // Visitors need both certificates, so the one that expires first counts. A resumed session has shown neither.
     const auto& own = result_.certificate;
-    const bool is_rejected = last.certificate && last.certificate->fault != CertificateFault::kNone && !last.passed();
     const bool expires_first =
         own && last.certificate && last.certificate->chain_not_after_unix_seconds < own->chain_not_after_unix_seconds;
-    if (result_.wire.tls && !is_rejected && !expires_first) last.certificate = own;
+    if (result_.wire.tls && !last.has_bad_certificate() && !expires_first) last.certificate = own;
     result_ = std::move(last);
   }
 
@@ -162,9 +160,9 @@ class HttpAttempt {
     result_.wire.address = knows_server_address ? trace.address : route_.addresses.front();
     result_.wire.tls = trace.tls;
     result_.wire.response = trace.response;
-    result_.by_ca_file = !check_.tls.ca_file.empty();
     JudgeResponse(check_, trace, reply.ok() ? &*reply : nullptr, result_);
     ExplainLocalCauses(reply.status());
+    JudgeTrust(check_.tls, result_);
     // There is no need to wait for the rest of a response whose status has decided the check.
     const bool pending = client->waits() && result_.outcome() == PollOutcome::kSilent;
     if (pending) kept_->waiting_url = url;
@@ -178,9 +176,6 @@ class HttpAttempt {
     const bool reported_by_proxy = result_.reason == Reason::kProxyFailed || (unreachable && check_.proxy);
     if (result_.reason == Reason::kLocalError || reported_by_proxy) {
       result_.detail = std::string(status.message());
-    } else if (result_.reason == Reason::kCertificateUntrusted && !result_.by_ca_file && !HasSystemCas()) {
-      result_.reason = Reason::kLocalError;
-      result_.detail = "this host has no CA certificates (package ca-certificates)";
     } else if (unreachable && !check_.addresses.empty() && !HasRoute(route_.addresses.front())) {
       result_.reason = Reason::kLocalError;
       result_.detail = "this host has no route to " + route_.addresses.front();
@@ -243,9 +238,7 @@ CheckResult TryWithSession(const HttpCheck& check, const NetworkPolicy& network,
   if (resumes && result.reason == Reason::kTlsFailed)
     result = HttpAttempt(check, deadline, MakeHttpMemory(), &kept).Run(network);
   kept.verified->With([&](SharedCertificate& server) {
-    const bool rejected =
-        !result.passed() && result.certificate && result.certificate->fault != CertificateFault::kNone;
-    if (rejected || result.reason == Reason::kTlsFailed)
+    if (result.has_bad_certificate() || result.reason == Reason::kTlsFailed)
       server.failed_at = Clock::now();
     else if (result.certificate)
       server.certificate = result.certificate;

@@ -133,13 +133,8 @@ CheckResult TryPing(const PingCheck& check, const NetworkPolicy& network, const 
   if (!check.source_address.empty()) own_network.ip_version = IpVersionOf(check.source_address);
   const auto addresses = VisitorAddressesOf(check.host, own_network, deadline);
   const Duration resolving = Clock::now() - begin;
-  CheckResult result;
-  if (addresses.ok()) {
-    result = PingAny(*addresses, check, deadline);
-  } else {
-    result.reason = ReasonOfLookup(addresses.status());
-    result.detail = std::string(addresses.status().message());
-  }
+  if (!addresses.ok()) return FailedLookup(addresses.status(), resolving);
+  CheckResult result = PingAny(*addresses, check, deadline);
   result.phases[0] = resolving;
   return result;
 }

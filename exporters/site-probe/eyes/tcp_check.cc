@@ -1,5 +1,4 @@
 #include "common/http/client.h"
-#include "common/net/ca_store.h"
 #include "common/net/stream.h"
 #include "common/system/network_fault.h"
 #include "exporters/site-probe/eyes/check.h"
@@ -92,7 +91,6 @@ Reason StartDialogueTls(Stream& stream, const TcpCheck& check, const Deadline& d
   const absl::Status started = stream.StartTls(tls, deadline, &seen);
   result.certificate = seen.certificate;
   result.wire.tls = seen.negotiated;
-  result.by_ca_file = !tls.ca_file.empty();
   if (started.ok()) return Reason::kPassed;
   if (absl::IsDeadlineExceeded(started)) return Reason::kTlsTimeout;
   if (absl::IsInternal(started) || absl::IsResourceExhausted(started)) return Reason::kLocalError;
@@ -100,9 +98,9 @@ Reason StartDialogueTls(Stream& stream, const TcpCheck& check, const Deadline& d
   const bool is_rejected =
       tls.verify != TlsOptions::Verify::kNone && seen.certificate && seen.certificate->fault != CertificateFault::kNone;
   if (!is_rejected) return Reason::kOurCertificateRefused;
-  const Reason reason = ReasonOfCertificate(seen.certificate);
-  const bool lacks_cas = reason == Reason::kCertificateUntrusted && !result.by_ca_file && !HasSystemCas();
-  return lacks_cas ? Reason::kLocalError : reason;
+  result.reason = ReasonOfCertificate(seen.certificate);
+  JudgeTrust(tls, result);
+  return result.reason;
 }
 
 // The detail of `result` never has what was sent or received, which may be confidential.
@@ -148,11 +146,7 @@ CheckResult TryTcp(const TcpCheck& check, const NetworkPolicy& network, const De
   };
   auto addresses = VisitorAddressesOf(check.address.host, network, deadline);
   lap(HttpPhase::kResolve);
-  if (!addresses.ok()) {
-    result.reason = ReasonOfLookup(addresses.status());
-    result.detail = std::string(addresses.status().message());
-    return result;
-  }
+  if (!addresses.ok()) return FailedLookup(addresses.status(), result.phases[0]);
   if (check.greeting == Greeting::kTls) {
     const Duration resolving = result.phases[0];
     result = TryTls(check, *addresses, deadline);

@@ -17,6 +17,7 @@ inline std::optional<double> IfKnown(Tri value) {
 }
 inline std::optional<double> IfPositive(double value) { return value > 0 ? std::optional(value) : std::nullopt; }
 
+inline constexpr char kIsolatedLead[] = "No anchor responds: the exporter's own network has failed.";
 Report StatusReport(const SitesSnapshot& snapshot);
 // The card that states whether the public name works now. This is a part of StatusReport().
 ReportCard HeadlineCard(const SitesSnapshot& snapshot);

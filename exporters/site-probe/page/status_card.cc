@@ -182,7 +182,7 @@ ReportCard SitesUnknownCard(const SitesSnapshot& snapshot) {
 ReportCard ServiceUnknownCard(const SitesSnapshot& snapshot) {
   ReportCard card{Grade::kUnknown, "It is unknown whether " + snapshot.record + " is up", "", {}, "SiteNobodyLooking"};
   if (snapshot.anchors.isolated.IsYes()) {
-    card.lead = "No anchor responds: the exporter's own network has failed.";
+    card.lead = kIsolatedLead;
     return card;
   }
   const SiteSnapshot* active = snapshot.FindSite(snapshot.active_site());

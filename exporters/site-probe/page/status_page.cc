@@ -84,14 +84,10 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, co
       degraded.push_back(check.name);
   }
   if (!failing.empty()) return {Grade::kDown, "Failing checks: " + Joined(failing), "", {}, "SiteDependencyDown"};
-  if (!unknown.empty() && isolated.IsYes())
-    return {Grade::kUnknown,
-            "Checks without a result: " + Joined(unknown),
-            "No anchor responds: the exporter's own network has failed.",
-            {},
-            "SiteCheckUnknown"};
-  if (!unknown.empty())
-    return {Grade::kUnknown, "Checks without a result: " + Joined(unknown), "", {}, "SiteCheckUnknown"};
+  if (!unknown.empty()) {
+    const std::string lead = isolated.IsYes() ? kIsolatedLead : "";
+    return {Grade::kUnknown, "Checks without a result: " + Joined(unknown), lead, {}, "SiteCheckUnknown"};
+  }
   if (!degraded.empty()) return {Grade::kWarn, "Checks that need attention: " + Joined(degraded), "", {}, ""};
   return {Grade::kGood, "All checks pass", "", {}, ""};
 }

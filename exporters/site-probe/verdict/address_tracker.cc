@@ -7,7 +7,6 @@
 namespace {
 
 constexpr int kFailuresUntilDown = 3;
-constexpr int kTooManyRequests = 429;
 
 }  // namespace
 
@@ -48,8 +47,7 @@ std::optional<Attempt> AddressTracker::Observe(const std::string& address, Attem
 
   // If the address served this request before and another one still does, a rejection is not aimed at the exporter.
   // Rate limits are the exception, because each address may have its own.
-  const bool rejects_everybody =
-      result.reason == Reason::kDenied && result.status != kTooManyRequests && state.has_served && AnyUp(address);
+  const bool rejects_everybody = result.forbidden() && state.has_served && AnyUp(address);
   state.failures = attempt.result == Result::kFail || rejects_everybody ? state.failures + 1 : 0;
   if (attempt.result == Result::kOk)
     state.up = true;

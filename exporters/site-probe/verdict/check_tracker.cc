@@ -46,9 +46,8 @@ std::vector<Found> CheckTracker::Causes(Instant now) const {
   if (spoiled_) return {{&kOwnNetworkFails}};
   const CheckResult* last = last_.At(now);
   if (last == nullptr) return {};
-  // A rate limit is aimed at the exporter. Any other new denial may as well be a broken deployment.
-  const bool newly_denied = last->reason == Reason::kDenied && last->status != 429 && passed_unix_seconds_;
-  if (newly_denied) return {{&kNewlyDenied}};
+  // A new denial may as well be a broken deployment.
+  if (last->forbidden() && passed_unix_seconds_) return {{&kNewlyDenied}};
   if (!last->passed()) return {{&CauseOf(last->reason)}};
   std::vector<Found> causes;
   for (auto& address : last->failing_addresses) causes.push_back({&kOtherAddressFails, address});
