@@ -178,7 +178,9 @@ void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProx
       item.Warn("name", "this anchor bypasses the proxy: if the proxy hangs, all sites will be reported as down");
     item.Once(names, "name", all.anchors.back().name, "anchor");
     const std::string host = HostOf(all.anchors.back());
-    const char* key = item.Has("tcp") ? "tcp" : item.Has("ping") ? "ping" : item.Has("dns") ? "dns" : "url";
+    const char* key = "url";
+    for (const char* other : {"dns", "ping", "tcp"})
+      if (item.Has(other)) key = other;
     if (const std::string site = SiteAt(host, all.Addresses()); !site.empty())
       item.Error(key, host + " belongs to site '" + site + "': an anchor must respond while that site is down");
   }

@@ -44,8 +44,9 @@ bool NetworkPolicy::Allows(const std::string& address, const std::string& host) 
 bool SameAddress(const std::string& a, const std::string& b) {
   const auto one = ParseIpAddress(a), two = ParseIpAddress(b);
   if (!one || !two) return false;
-  const bool v6 = a.find(':') != a.npos, of_one_version = v6 == (b.find(':') != b.npos);
-  return of_one_version ? one == two : std::equal(one->end() - 4, one->end(), two->end() - 4);
+  if (IpVersionOf(a) == IpVersionOf(b)) return one == two;
+  constexpr int kIpv4Bytes = 4;
+  return std::equal(one->end() - kIpv4Bytes, one->end(), two->end() - kIpv4Bytes);
 }
 
 absl::StatusOr<std::vector<std::string>> AddressesOf(const std::string& host, const NetworkPolicy& policy,

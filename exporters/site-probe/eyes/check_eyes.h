@@ -29,7 +29,9 @@ class PollSchedule {
 
   // The first slot after a poll that began at `begin`.
   Instant After(Instant begin, Duration interval) const {
-    return begin + interval - (begin.time_since_epoch() + interval * slot_ / kSlots) % interval;
+    const Duration offset = interval * slot_ / kSlots;
+    const Duration since_last_slot = (begin.time_since_epoch() + offset) % interval;
+    return begin - since_last_slot + interval;
   }
 
  private:

@@ -93,7 +93,9 @@ class HttpAttempt {
     other.ForgetSecrets();
     other.addresses.clear();
     other.host_header.clear();
-    other.tls.server_name = other.tls.cert_file = other.tls.key_file = "";
+    other.tls.server_name.clear();
+    other.tls.cert_file.clear();
+    other.tls.key_file.clear();
     other.max_redirects -= redirects;
     CheckResult last = HttpAttempt(other, deadline_, memory_, nullptr).Run(network);
     for (std::size_t i = 0; i < last.phases.size(); ++i) last.phases[i] += result_.phases[i];
@@ -209,9 +211,10 @@ std::shared_ptr<Guarded<SharedCertificate>> SharedCertificateFor(const HttpCheck
   if (check.follows_other_hosts) server += '\n' + check.url;  // Its certificate may be that of another host.
   return all->With([&](auto& servers) {
     std::erase_if(servers, [](auto& item) { return item.second.expired(); });
-    auto result = servers[server].lock();
-    if (!result) servers[server] = result = std::make_shared<Guarded<SharedCertificate>>();
-    return result;
+    if (auto known = servers[server].lock()) return known;
+    auto made = std::make_shared<Guarded<SharedCertificate>>();
+    servers[server] = made;
+    return made;
   });
 }
 

@@ -15,11 +15,13 @@ constexpr std::size_t kMaxProvenAddresses = 256;  // A private load balancer may
 
 // If DNS returns several sites, the result with the highest severity stands for the path. A refused connection ranks
 // lowest, because clients then go on to the next address.
-int Severity(const CheckResult& result) {
+enum class Severity { kRefused, kServed, kUnknown, kNotServed };
+
+Severity SeverityOf(const CheckResult& result) {
   const PollOutcome outcome = result.outcome();
-  if (outcome == PollOutcome::kRefusingWork || outcome == PollOutcome::kSilent) return 3;
-  if (outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError) return 2;
-  return result.passed() ? 1 : 0;
+  if (outcome == PollOutcome::kRefusingWork || outcome == PollOutcome::kSilent) return Severity::kNotServed;
+  if (outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError) return Severity::kUnknown;
+  return result.passed() ? Severity::kServed : Severity::kRefused;
 }
 
 // Returns the site to which the addresses belong, even if there are foreign ones among them. Otherwise it returns
@@ -31,7 +33,8 @@ std::string DestinationOf(const DnsResult& dns, const SiteAddresses& sites) {
     if (!destination.empty() && !here.empty() && here != destination) return kSeveralSites;
     if (!here.empty()) destination = here;
   }
-  return !destination.empty() ? destination : dns.addresses.empty() ? kNoAddress : kForeignAddress;
+  if (!destination.empty()) return destination;
+  return dns.addresses.empty() ? kNoAddress : kForeignAddress;
 }
 
 bool HasPublicAddress(const SiteAddresses& sites) {
@@ -153,7 +156,7 @@ std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, Instan
     const bool foreign_beside_site = site.empty() && look.destination != kForeignAddress;
     if (foreign_beside_site || !requested.insert(site).second) continue;
     std::optional<CheckResult> result = RequestSite(site, look.dns, begin, deadline);
-    if (!result || !worst || Severity(*result) > Severity(*worst)) worst = std::move(result);
+    if (!result || !worst || SeverityOf(*result) > SeverityOf(*worst)) worst = std::move(result);
     if (!worst) break;  // The site has not responded yet.
   }
   // The sites that work must not be polled faster because one fails.

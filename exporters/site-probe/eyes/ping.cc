@@ -95,6 +95,12 @@ absl::StatusOr<Duration> Ping(const std::string& address, const PingCheck& check
   return absl::DeadlineExceededError(what + ": no response in time");
 }
 
+Reason ReasonOfPing(const absl::Status& status) {
+  if (status.ok()) return Reason::kPassed;
+  if (absl::IsDeadlineExceeded(status)) return Reason::kNoReply;
+  return absl::IsUnavailable(status) ? Reason::kUnreachable : Reason::kLocalError;
+}
+
 }  // namespace
 
 bool IsEchoReply(const char* bytes, std::size_t size, bool v6, unsigned short number) {
@@ -118,10 +124,7 @@ CheckResult PingAny(const std::vector<std::string>& addresses, const PingCheck& 
     responded = Ping(*other, check, deadline);
   }
   result.phases[static_cast<std::size_t>(HttpPhase::kWait)] = Clock::now() - begin;
-  result.reason = responded.ok()                                 ? Reason::kPassed
-                  : absl::IsDeadlineExceeded(responded.status()) ? Reason::kNoReply
-                  : absl::IsUnavailable(responded.status())      ? Reason::kUnreachable
-                                                                 : Reason::kLocalError;
+  result.reason = ReasonOfPing(responded.status());
   result.wire.round_trip = responded.value_or(Duration::zero());
   if (!responded.ok()) result.detail = std::string(responded.status().message());
   return result;

@@ -43,8 +43,8 @@ std::optional<Outage> ClientAvailability::Observe(const PathLook& look, const At
     path->last = {ClassifyPath(look.dns, counted.result), counted.begin};
     const std::optional<Attempt> combined = Combine(path->last->outcome, counted);
     if (!combined) continue;
-    ended =
-        RecordRequest(all_, all_failure_window_.Merge(*combined, kSiteOutageShare), *look.http, timeout_, now).closed;
+    const Attempt merged = all_failure_window_.Merge(*combined, kSiteOutageShare);
+    ended = RecordRequest(all_, merged, *look.http, timeout_, now).closed;
     all_.Looked(combined->begin);
   }
   // An old failure must not explain why the path is unknown later.

@@ -28,9 +28,9 @@ void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool ne
   std::optional<Attempt> site_attempt;
   for (const Attempt& counted : streaks_[look.address].Filter(attempt, look.result.responded())) {
     site_attempt = addresses_.Observe(look.address, counted, look.result);
-    if (site_attempt &&
-        RecordRequest(service_, failure_window_.Merge(*site_attempt, kSiteOutageShare), look.result, timeout_, now)
-            .opened)
+    if (!site_attempt) continue;
+    const Attempt merged = failure_window_.Merge(*site_attempt, kSiteOutageShare);
+    if (RecordRequest(service_, merged, look.result, timeout_, now).opened)
       declared_unix_seconds_ = now.Unix(attempt.end);
   }
   // The public check describes the site as a whole, so it ignores one failing address of several.
