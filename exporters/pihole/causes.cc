@@ -60,8 +60,7 @@ enum Row {
 // The worst comes last.
 constexpr PiholeCause kCauses[] = {
     {{"no_ads_listed", "it resolves names, but blocks none of the well-known ad domains, which may not be on its lists",
-      "In the exporter's configuration, set the query of the probe 'blocked' to a name on its "
-      "lists.",
+      "In the exporter's configuration, set the query of the probe 'blocked' to a name on its lists.",
       "PiholeBlockingUnknown"},
      kMaybeUnaffected},
     {{"ads_unanswered", "it resolves names, but its responses do not show whether it blocks ads",
@@ -69,17 +68,14 @@ constexpr PiholeCause kCauses[] = {
       "PiholeBlockingUnknown"},
      kMaybeUnaffected},
     {{"all_names_blocked", "it blocks every name that the exporter queries",
-      "In the exporter's configuration, set the query of the probe 'resolve' to a name that it "
-      "allows.",
+      "In the exporter's configuration, set the query of the probe 'resolve' to a name that it allows.",
       "PiholeNobodyLooking"},
      kMaybeUnaffected},
     {{"refuses_exporter", "it refuses the exporter's queries, but may serve other clients",
       "Allow queries from the exporter's address, or raise dns.rateLimit.", "PiholeNobodyLooking"},
      kMaybeUnaffected},
     {{"api_never_reached", "its API was never reached",
-      "Check that the port in its URL matches its setting "
-      "webserver.port.",
-      "PiholeApiDead"},
+      "Check that the port in its URL matches its setting webserver.port.", "PiholeApiDead"},
      kUnaffected},
     {{"api_closed", "its API refuses connections",
       "Check whether its web server still listens on that port (webserver.port), then restart pihole-FTL.",
@@ -134,9 +130,7 @@ constexpr PiholeCause kCauses[] = {
     {{"not_blocking", "it resolves names, but does not block ads", "Run pihole reloadlists on that Pi-hole.",
       "PiholeFilteringBroken"},
      kAds},
-    {{"blocking_off", "blocking is disabled",
-      "Find out why it was disabled, then run pihole enable on that "
-      "Pi-hole.",
+    {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
       "PiholeBlockingOff"},
      kAds},
     {{"upstream_refuses", "its upstream refuses its queries",
@@ -180,9 +174,7 @@ constexpr PiholeCause kCauses[] = {
     {{"hung", "it accepts connections, but never responds",
       "Kill pihole-FTL on that Pi-hole. systemd then restarts it.", "PiholeDown"},
      kWaits},
-    {{"stopped", "it refuses connections: pihole-FTL is not running",
-      "Start pihole-FTL on that "
-      "Pi-hole.",
+    {{"stopped", "it refuses connections: pihole-FTL is not running", "Start pihole-FTL on that Pi-hole.",
       "PiholeDown"},
      kWaits},
     {{"not_found", "it is unreachable: its name does not resolve, or there is no route to it",
@@ -265,10 +257,9 @@ Row RowOf(const CauseFacts& f) {
     case PiholeState::kApiDenied:
       return kApiDenied;
     case PiholeState::kFilteringBroken:
-      return f.lists_unreadable    ? kListsUnreadable
-             : f.lists_empty       ? kListsEmpty
-             : f.default_group_off ? kGroupOff
-                                   : kNotBlocking;
+      if (f.lists_unreadable) return kListsUnreadable;
+      if (f.lists_empty) return kListsEmpty;
+      return f.default_group_off ? kGroupOff : kNotBlocking;
     case PiholeState::kBlockingOff:
       return kSwitchedOff;
     case PiholeState::kUpstreamDead:

@@ -36,8 +36,13 @@ bool ResolvesBy(const std::vector<ProbeOptions>& probes, const DnsLook& look) {
   return ProvenBy(probes, look.probes).resolve == ProbeOutcome::kPassed;
 }
 
-// Orders outcomes by how much they prove: passed, failed, blocked.
-int Rank(ProbeOutcome outcome) { return outcome == ProbeOutcome::kPassed ? 0 : IsFailure(outcome) ? 1 : 2; }
+// An alternative name takes the place of the probe's own if its outcome proves more.
+enum class Proof { kNone, kOfFailure, kOfSuccess };
+
+Proof ProofOf(ProbeOutcome outcome) {
+  if (outcome == ProbeOutcome::kPassed) return Proof::kOfSuccess;
+  return IsFailure(outcome) ? Proof::kOfFailure : Proof::kNone;
+}
 
 // Two routers that respond in turn each return their own address.
 bool AreOfOneKind(const std::string& a, const std::string& b) { return a == b || (IsNear(a) && IsNear(b)); }
@@ -85,19 +90,22 @@ std::vector<std::string> DnsEye::KnownNames(std::size_t n, bool below) {
 Tri DnsEye::KnownLeadTo(const std::string& address, const Deadline& deadline, DnsLook& look) {
   std::vector<DnsQuery> queries;
   for (auto& name : KnownNames(kControlNames, false)) queries.push_back({.question = {name}, .sends = 1});
-  int there = 0, elsewhere = 0;
+  int resolved = 0;
+  int there = 0;
   for (auto& outcome : Send(queries, DnsTransport::kUdp, deadline)) {
     look.chaos_sent += outcome.sent;
     const std::string found = AddressIn(outcome);
-    if (!found.empty()) ++(AreOfOneKind(found, address) ? there : elsewhere);
+    if (found.empty()) continue;
+    ++resolved;
+    if (AreOfOneKind(found, address)) ++there;
   }
-  return there + elsewhere == 0 ? Tri() : Tri(there > elsewhere);
+  return resolved == 0 ? Tri() : Tri(2 * there > resolved);
 }
 
 void DnsEye::JudgeSameAddress(const Probes& probes, const Deadline& deadline, Instant now, DnsLook& look) {
   std::string address;
   for (auto& [probe, seen] : Which(probes, look, [](auto& p) { return TakesAnyName(p) && IsUncached(p); })) {
-    if (!seen->answered || Rank(seen->outcome) == 2) continue;
+    if (!seen->answered || ProofOf(seen->outcome) == Proof::kNone) continue;
     address = seen->address;
     if (address.empty() && seen->outcome == ProbeOutcome::kPassed) everywhere_.clear();
   }
@@ -105,7 +113,9 @@ void DnsEye::JudgeSameAddress(const Probes& probes, const Deadline& deadline, In
   const auto known = Which(probes, look, [](auto& p) { return TakesAnyName(p) && !IsUncached(p); });
   const bool same =
       std::any_of(known.begin(), known.end(), [&](auto& asked) { return AreOfOneKind(asked.seen->address, address); });
-  if (LeadsEverywhere(address) ? now < ask_known_ : !same && of_missing_.count(address)) return;
+  const bool only_for_missing_names = !same && of_missing_.contains(address);
+  const bool is_settled = LeadsEverywhere(address) ? now < ask_known_ : only_for_missing_names;
+  if (is_settled) return;
   ask_known_ = now + kNotAgainFor;
   const Tri known_lead_there = KnownLeadTo(address, deadline, look);
   if (known_lead_there.IsUnknown()) return;
@@ -113,9 +123,7 @@ void DnsEye::JudgeSameAddress(const Probes& probes, const Deadline& deadline, In
   everywhere_ = everywhere ? address : "";
   if (!everywhere) Remember(address, of_missing_);
   for (auto& [probe, seen] : Which(probes, look, TakesAnyName))
-    if (!AreOfOneKind(seen->address, address) || probe->expect == ProbeExpectation::kNxdomain)
-      continue;
-    else
+    if (AreOfOneKind(seen->address, address) && probe->expect != ProbeExpectation::kNxdomain)
       seen->outcome = everywhere ? ProbeOutcome::kUnexpectedAnswer : ProbeOutcome::kPassed;
 }
 
@@ -145,8 +153,9 @@ void DnsEye::AskForOthers(const Probes& probes, const Deadline& deadline, Instan
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     auto& [probe, seen] = failed[i / kAlternatives];
     ProbeSeen other = Judge(*probe, outcomes[i]);
-    look.chaos_sent += std::exchange(other.sent, seen->sent);
-    if (Rank(other.outcome) >= Rank(seen->outcome)) continue;
+    look.chaos_sent += other.sent;
+    other.sent = seen->sent;
+    if (ProofOf(other.outcome) <= ProofOf(seen->outcome)) continue;
     instead_[probe->query] = names[i];
     other.first_failure = IsFailure(seen->outcome) ? seen->outcome : seen->first_failure;
     *seen = other;
@@ -179,7 +188,8 @@ DnsEye::Ad DnsEye::AdBy(const ProbeOptions& probe, const ProbeSeen& seen, const 
   // An address that is returned for ads, but not for nonexistent names, is the block page.
   if (blocked) LearnPlace(probe, address, deadline, look);
   if (!address.empty() && (address == everywhere_ || of_missing_.count(address))) return Ad::kAbsent;
-  return blocked ? Ad::kBlocked : seen.outcome == ProbeOutcome::kNotBlocked ? Ad::kFound : Ad::kAbsent;
+  if (blocked) return Ad::kBlocked;
+  return seen.outcome == ProbeOutcome::kNotBlocked ? Ad::kFound : Ad::kAbsent;
 }
 
 bool DnsEye::IsAnyBlocked(const Asked& unblocked, bool changed, const Deadline& deadline, Instant now, DnsLook& look) {
@@ -189,12 +199,13 @@ bool DnsEye::IsAnyBlocked(const Asked& unblocked, bool changed, const Deadline& 
   const std::vector<std::string> names = names_.Others(changed, now);
   std::vector<DnsQuery> queries;
   for (auto& name : names) queries.push_back(QueryOf(*unblocked.probe, name));
-  std::vector<std::string> absent(listed_found ? 0 : 1, listed_);
+  std::vector<std::string> absent;
+  if (!listed_found) absent.push_back(listed_);
   std::vector<std::string> found;  // The addresses of the ads that resolve.
   if (listed_found) found.push_back(unblocked.seen->address);
   std::map<std::string, std::string> at;  // One such ad for each address.
   const auto outcomes = Send(queries, unblocked.probe->transport, deadline);
-  for (std::size_t i = 0; i < outcomes.size(); ++i) look.chaos_sent += outcomes[i].sent;
+  for (auto& outcome : outcomes) look.chaos_sent += outcome.sent;
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const ProbeSeen seen = Judge(*unblocked.probe, outcomes[i]);
     const Ad is = AdBy(*unblocked.probe, seen, deadline, look);
@@ -219,10 +230,9 @@ bool DnsEye::IsAnyBlocked(const Asked& unblocked, bool changed, const Deadline& 
     names_.Judged(listed_, now);
     return true;
   }
+  const bool mostly_absent = absent.size() >= std::max(kAbsentAtLeast, kAbsentForOneFound * found.size());
   // Many names have no IPv6 address anyway.
-  if (!resolves || unblocked.probe->type != DnsType::kA || absent.size() < kAbsentAtLeast ||
-      absent.size() < kAbsentForOneFound * found.size())
-    return false;
+  if (!resolves || unblocked.probe->type != DnsType::kA || !mostly_absent) return false;
   listed_ = absent[0];
   names_.JudgedByTheirAbsence(std::move(absent), now);
   return true;

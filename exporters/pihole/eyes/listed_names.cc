@@ -55,8 +55,10 @@ const std::string& ListedNames::At(Instant now) {
     for (std::size_t i = 0; i < names_.size() && IsOpen(names_[at_], now); ++i) at_ = (at_ + 1) % names_.size();
     begun_ = true;
     next_ = now + Turn();
-  } else if (!absent_.empty() && ++turn_ % 2 == 0) {
-    return absent_[turn_ / 2 % absent_.size()];
+  } else if (!absent_.empty()) {
+    ++turn_;
+    const bool absent_name_is_due = turn_ % 2 == 0;
+    if (absent_name_is_due) return absent_[(turn_ / 2) % absent_.size()];
   }
   return names_[at_];
 }
@@ -122,7 +124,10 @@ bool ListedNames::ShouldBeBlocked(Instant now) const {
 }
 
 std::vector<std::string> ListedNames::ToBeCounted(Instant now) {
-  if (!WasUnknown(now) && (found_ || std::exchange(counted_, true))) return {};
+  if (!WasUnknown(now)) {
+    if (found_ || counted_) return {};
+    counted_ = true;
+  }
   return NextOnes(kCounted, now);
 }
 

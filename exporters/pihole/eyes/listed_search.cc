@@ -10,9 +10,13 @@ constexpr std::size_t kSearched = 48, kAtOnce = 12;
 
 // Prefers wildcard entries, because a new name for each query proves more.
 std::vector<std::string> NamesIn(const std::map<std::string, std::string>& entries) {
-  std::set<std::string> names, below;
-  for (auto& [name, entry] : entries) (entry == name ? names : below).insert(entry);
-  const std::set<std::string>& best = below.empty() ? names : below;
+  std::set<std::string> all;
+  std::set<std::string> wildcards;
+  for (auto& [name, entry] : entries) {
+    all.insert(entry);
+    if (entry != name) wildcards.insert(entry);
+  }
+  const std::set<std::string>& best = wildcards.empty() ? all : wildcards;
   return {best.begin(), best.end()};
 }
 
@@ -24,10 +28,9 @@ std::vector<std::string> ListedSearch::Due(std::optional<double> lists_unix) {
     lists_unix_ = lists_unix;
   }
   if (asked_ == 0) entries_.clear();
-  const std::size_t all = kSearched;
-  if (asked_ < all) {
+  if (asked_ < kSearched) {
     const auto from = kWellKnownAds.begin() + static_cast<long>(asked_);
-    return {from, from + static_cast<long>(std::min(kAtOnce, all - asked_))};
+    return {from, from + static_cast<long>(std::min(kAtOnce, kSearched - asked_))};
   }
   if (entries_.empty()) return {};
   auto next = entries_.upper_bound(checked_);
@@ -38,8 +41,9 @@ std::vector<std::string> ListedSearch::Due(std::optional<double> lists_unix) {
 void ListedSearch::Found(const std::string& name, const std::optional<std::string>& entry) {
   if (asked_ == kSearched) return Publish({answer_ ? answer_->names : NamesIn(entries_), entry.has_value()});
   if (entry) entries_[name] = *entry;
-  const bool all = ++asked_ == kSearched;
-  if (all || (asked_ % kAtOnce == 0 && !entries_.empty())) Publish({NamesIn(entries_), true});
+  ++asked_;
+  const bool ends_a_batch = asked_ % kAtOnce == 0;
+  if (asked_ == kSearched || (ends_a_batch && !entries_.empty())) Publish({NamesIn(entries_), true});
 }
 
 void ListedSearch::Publish(ListedAnswer answer) {

@@ -9,9 +9,7 @@ const Metric kApiUp("pihole_api_up", Type::kGauge,
 const Metric kApiState("pihole_api_state", Type::kStateSet,
                        "Result of the last poll of the API; disabled: no API is configured.", "pihole", "state");
 const Metric kRequests("pihole_api_requests_total", Type::kCounter,
-                       "Requests to the API by HTTP status code; 0: no "
-                       "response.",
-                       "pihole", "code");
+                       "Requests to the API by HTTP status code; 0: no response.", "pihole", "code");
 const Metric kErrorsTotal("pihole_api_errors_total", Type::kCounter,
                           "Requests to the API that got no response, by reason: unreachable, no_connection, timeout, "
                           "tls_error, bad_response (cut off, or not HTTP).",

@@ -48,7 +48,8 @@ ReportCard TroubleCard(const PiholesSnapshot& snapshot) {
     const PiholeCause* cause = pihole.diagnosis.cause;
     if (cause == nullptr) continue;
     troubled.push_back(&pihole);
-    (cause->is_known() ? unhealthy : unknown).push_back(pihole.name);
+    std::vector<std::string>& names = cause->is_known() ? unhealthy : unknown;
+    names.push_back(pihole.name);
     std::string reason = Capitalised(Why(pihole));
     by_reason[reason].push_back(pihole.name);
     const bool dates_from_state = cause->is_known() && pihole.state != PiholeState::kOk;
@@ -119,7 +120,8 @@ ReportCard HeadlineCard(const PiholesSnapshot& snapshot) {
   if (snapshot.up.IsYes()) return card;
   card.grade = Grade::kDown;
   card.title = resolves ? "DNS is up, but nothing is blocked" : "DNS is down";
-  const char* subject = !snapshot.routes.empty() ? "No route has" : one ? "The Pi-hole has not" : "No Pi-hole has";
+  const char* subject = one ? "The Pi-hole has not" : "No Pi-hole has";
+  if (!snapshot.routes.empty()) subject = "No route has";
   card.lead = std::string(subject) + " resolved and blocked names " +
               ForSince(snapshot.all.Summary(snapshot.now).down_unix_seconds, snapshot.now) + ".";
   if (!one) card.runbook = "PiholesDown";

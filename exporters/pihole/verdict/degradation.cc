@@ -3,6 +3,7 @@
 namespace {
 
 constexpr double kToleratedFailureRatio = 0.03;
+constexpr int kFailuresOfALostName = 2;
 
 // Two of the default probes are left out: other resolvers do not know pi.hole, and many firewalls block DNS over TCP.
 bool IsReportedWhenFailing(const ProbeOptions& probe) {
@@ -53,8 +54,10 @@ Degradation DegradationTracker::At(Instant now, bool resolves, bool upstreams_ke
   degradation.slow = 2 * late_.count() >= late_.size();
   if (!resolves) return degradation;
   for (auto& [name, failures] : optional_failures_) {
+    if (failures < kFailuresOfALostName) continue;
     const ProbeOptions& probe = probes_.at(name);
-    if (failures >= 2) (IsLocalName(probe) ? degradation.local_names : degradation.other_names).push_back(probe.query);
+    std::vector<std::string>& names = IsLocalName(probe) ? degradation.local_names : degradation.other_names;
+    names.push_back(probe.query);
   }
   return degradation;
 }

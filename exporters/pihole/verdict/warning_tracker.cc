@@ -23,7 +23,8 @@ void WarningTracker::Observe(const ApiSnapshot& api, Instant now) {
   for (const FtlWarning& message : messages_.value->warnings) {
     const std::pair key(message.kind, message.address);
     if (warnings_.contains(key)) continue;
-    Warning& warning = warnings_[key] = std::move(before[key]);
+    Warning& warning = warnings_[key];
+    warning = std::move(before[key]);
     const bool is_new = std::exchange(warning.unix_seconds, message.unix_seconds) != message.unix_seconds;
     if (is_new && has_read_) warning.recent.push_back({now, message.limited_seconds});
     while (!warning.recent.empty() && now - warning.recent.front().seen > kClientReportedFor)
