@@ -45,7 +45,7 @@ TEST(Certificates, EveryAddressOfASiteCounts) {
   for (double at = 0; at < 30; at += 5) {
     Step(sites, Handshake(at, "public", 80));
     SiteEvidence expired = Handshake(at + 1, "public", -1, 90, "10.0.0.11");
-    std::get<CheckLook>(expired.observation).result.reason = Reason::kCertificateExpired;
+    ResultIn(expired).reason = Reason::kCertificateExpired;
     Step(sites, expired);
   }
   EXPECT_EQ(Days(sites, 30, "expiry", "public"), -1);

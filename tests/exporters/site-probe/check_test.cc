@@ -4,34 +4,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/site-probe/config_checks.h"
 #include "exporters/site-probe/eyes/http_parts.h"
+#include "tests/exporters/site-probe/servers.h"
 #include "tests/support/files.h"
-#include "tests/support/peer.h"
 #include "tests/support/tls_peer.h"
 
 namespace check_test {
 
 using namespace std::chrono_literals;
-
-std::function<void(const Socket&)> Responds(std::string reply, bool waits = false) {
-  return [=](const Socket& s) {
-    ReadRequest(s);
-    Send(s, reply, Deadline::In(20s));
-    if (waits) AwaitClose(s);
-  };
-}
-
-std::string Reply(int status, const std::string& body, const std::string& headers = "") {
-  return "HTTP/1.1 " + std::to_string(status) + " X\r\n" + headers + "Content-Length: " + std::to_string(body.size()) +
-         "\r\nConnection: close\r\n\r\n" + body;
-}
-
-HttpCheck To(const Peer& peer, const std::string& scheme = "http") {
-  HttpCheck check;
-  check.url = scheme + "://127.0.0.1:" + std::to_string(peer.port()) + "/";
-  return check;
-}
 
 CheckResult Ask(const HttpCheck& check, Duration timeout = 10s, const NetworkPolicy& network = {}) {
   return TryHttp(check, network, Deadline::In(timeout));
@@ -39,39 +19,39 @@ CheckResult Ask(const HttpCheck& check, Duration timeout = 10s, const NetworkPol
 
 std::string ReasonOf(const std::string& reply, HttpCheck (*change)(HttpCheck) = nullptr) {
   Peer peer(Responds(reply));
-  const HttpCheck check = change == nullptr ? To(peer) : change(To(peer));
+  const HttpCheck check = change == nullptr ? CheckAt(peer) : change(CheckAt(peer));
   return std::string(ReasonName(Ask(check).reason));
 }
 
 TEST(HttpCheck, JudgesTheStatus) {
-  EXPECT_EQ(ReasonOf(Reply(204, "")), "passed");
-  EXPECT_EQ(ReasonOf(Reply(503, "")), "status");
-  for (int denial : {401, 403, 406, 407, 429, 451, 511}) EXPECT_EQ(ReasonOf(Reply(denial, "")), "denied");
-  EXPECT_EQ(ReasonOf(Reply(302, "", "Location: http://127.0.0.2/\r\n")), "redirect");
+  EXPECT_EQ(ReasonOf(HttpResponse(204)), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(503)), "status");
+  for (int denial : {401, 403, 406, 407, 429, 451, 511}) EXPECT_EQ(ReasonOf(HttpResponse(denial)), "denied");
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: http://127.0.0.2/\r\n")), "redirect");
   auto teapot = [](HttpCheck c) {
     c.statuses = {418};
     return c;
   };
-  EXPECT_EQ(ReasonOf(Reply(418, ""), teapot), "passed");
-  EXPECT_EQ(ReasonOf(Reply(200, ""), teapot), "status");
+  EXPECT_EQ(ReasonOf(HttpResponse(418), teapot), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200), teapot), "status");
   // A DNS provider counts a redirect to a login page as healthy, and a 403 as unhealthy.
   auto provider = [](HttpCheck c) {
     c.as_provider = true;
     return c;
   };
-  EXPECT_EQ(ReasonOf(Reply(302, "", "Location: /login\r\n"), provider), "passed");
-  EXPECT_EQ(ReasonOf(Reply(403, ""), provider), "status");
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: /login\r\n"), provider), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(403), provider), "status");
 }
 
 TEST(HttpCheck, FollowsARedirectToAnotherServerOnRequestAndWithoutSecrets) {
   Peer other([](const Socket& s) {
     const std::string request = ReadRequest(s);
     const bool has_secret = request.find("s3cret") != request.npos;
-    Send(s, Reply(has_secret ? 500 : 200, "there"), Deadline::In(20s));
+    Send(s, HttpResponse(has_secret ? 500 : 200, "there"), Deadline::In(20s));
   });
   const auto follow = [&](const std::string& location, bool follows, int redirects) {
-    Peer first(Responds(Reply(302, "", "Location: " + location + "\r\n")));
-    HttpCheck check = To(first);
+    Peer first(Responds(HttpResponse(302, "", "Location: " + location + "\r\n")));
+    HttpCheck check = CheckAt(first);
     check.headers = {"X-Token: s3cret"};
     check.authorization.value = "s3cret";
     check.text = "there";
@@ -79,7 +59,7 @@ TEST(HttpCheck, FollowsARedirectToAnotherServerOnRequestAndWithoutSecrets) {
     check.follows_other_hosts = follows;
     return Ask(check);
   };
-  const std::string url = To(other).url;
+  const std::string url = CheckAt(other).url;
   EXPECT_EQ(follow(url, false, 5).reason, Reason::kRedirect);
   EXPECT_EQ(follow(url, true, 0).reason, Reason::kRedirectLoop);
   EXPECT_EQ(follow("http://me:pw@" + url.substr(7), true, 5).reason, Reason::kRedirect);
@@ -96,12 +76,12 @@ TEST(HttpCheck, ReadsDependenciesAlsoFromAnErrorResponse) {
   };
   const std::string good = R"({"status":"healthy","checks":{"database":true,"redis":{"status":"ok"}}})";
   const std::string sick = R"({"status":"degraded","checks":{"database":"connected","redis":false}})";
-  EXPECT_EQ(ReasonOf(Reply(200, good), expects), "passed");
-  EXPECT_EQ(ReasonOf(Reply(200, sick), expects), "json_differs");
-  EXPECT_EQ(ReasonOf(Reply(200, "<html>"), expects), "not_json");
-  EXPECT_EQ(ReasonOf(Reply(200, "{}"), expects), "json_differs");
-  Peer peer(Responds(Reply(503, sick)));
-  const CheckResult result = Ask(expects(To(peer)));
+  EXPECT_EQ(ReasonOf(HttpResponse(200, good), expects), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, sick), expects), "json_differs");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "<html>"), expects), "not_json");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "{}"), expects), "json_differs");
+  Peer peer(Responds(HttpResponse(503, sick)));
+  const CheckResult result = Ask(expects(CheckAt(peer)));
   EXPECT_EQ(ReasonName(result.reason), "status");
   EXPECT_THAT(result.dependencies,
               testing::ElementsAre(testing::Pair("database", true), testing::Pair("redis", false)));
@@ -114,8 +94,8 @@ TEST(HttpCheck, IgnoresAnUnknownContentEncoding) {
     return c;
   };
   for (std::string encoding : {"UTF-8", "none", "text"}) {
-    Peer peer(Responds(Reply(200, R"({"status":"healthy"})", "Content-Encoding: " + encoding + "\r\n")));
-    EXPECT_EQ(ReasonName(Ask(expects(To(peer))).reason), "passed") << encoding;
+    Peer peer(Responds(HttpResponse(200, R"({"status":"healthy"})", "Content-Encoding: " + encoding + "\r\n")));
+    EXPECT_EQ(ReasonName(Ask(expects(CheckAt(peer))).reason), "passed") << encoding;
   }
 }
 
@@ -123,33 +103,29 @@ TEST(HttpCheck, IgnoresAnUnknownContentEncoding) {
 std::string ReasonOfPreset(const std::string& preset, const std::string& path, const std::string& reply) {
   Peer peer([=](const Socket& s) {
     const bool there = ReadRequest(s).starts_with("GET " + path + " ");
-    Send(s, there ? reply : Reply(404, ""), Deadline::In(20s));
+    Send(s, there ? reply : HttpResponse(404), Deadline::In(20s));
   });
-  Fields fields = Fields::FromText(
-      "check.yml", "{name: x, preset: " + preset + ", url: 'http://127.0.0.1:" + std::to_string(peer.port()) + "/'}");
-  const CheckOptions check = ReadCheck(fields, {5s, 2s});
-  EXPECT_TRUE(fields.Finish().ok()) << fields.Finish();
-  return std::string(ReasonName(Ask(std::get<HttpCheck>(check.what)).reason));
+  return std::string(ReasonName(Ask(CheckOf(OriginOf(peer) + "/", "preset: " + preset)).reason));
 }
 
 // The real servers gave these responses when healthy, and with one part missing.
 TEST(HttpCheck, APresetNoticesThatAPartOfTheServerIsGone) {
   const std::string models = "/api/tags", disks = "/minio/health/cluster";
-  EXPECT_EQ(ReasonOfPreset("ollama", models, Reply(200, R"({"models":[{"name":"tiny:latest"}]})")), "passed");
-  EXPECT_EQ(ReasonOfPreset("ollama", models, Reply(200, R"({"models":[]})")), "json_differs");
-  EXPECT_EQ(ReasonOfPreset("minio", disks, Reply(200, "")), "passed");
-  EXPECT_EQ(ReasonOfPreset("minio", disks, Reply(503, "")), "status");
-  EXPECT_EQ(ReasonOfPreset("patroni", "/health", Reply(200, "")), "passed");
-  EXPECT_EQ(ReasonOfPreset("patroni", "/health", Reply(503, "")), "status");
+  EXPECT_EQ(ReasonOfPreset("ollama", models, HttpResponse(200, R"({"models":[{"name":"tiny:latest"}]})")), "passed");
+  EXPECT_EQ(ReasonOfPreset("ollama", models, HttpResponse(200, R"({"models":[]})")), "json_differs");
+  EXPECT_EQ(ReasonOfPreset("minio", disks, HttpResponse(200)), "passed");
+  EXPECT_EQ(ReasonOfPreset("minio", disks, HttpResponse(503)), "status");
+  EXPECT_EQ(ReasonOfPreset("patroni", "/health", HttpResponse(200)), "passed");
+  EXPECT_EQ(ReasonOfPreset("patroni", "/health", HttpResponse(503)), "status");
 }
 
 TEST(HttpCheck, ReadsItsTokenForEachRequest) {
   Peer peer([](const Socket& s) {
     const bool right = ReadRequest(s).find("Authorization: Bearer new\r\n") != std::string::npos;
-    Send(s, Reply(right ? 200 : 401, ""), Deadline::In(20s));
+    Send(s, HttpResponse(right ? 200 : 401), Deadline::In(20s));
   });
   TemporaryDirectory directory;
-  HttpCheck check = To(peer);
+  HttpCheck check = CheckAt(peer);
   check.authorization.file = directory / "token";
   WriteText(check.authorization.file, "Bearer old\n");
   EXPECT_EQ(ReasonName(Ask(check).reason), "denied");
@@ -161,7 +137,7 @@ TEST(HttpCheck, KeepsItsConnectionIfConfigured) {
   Peer peer([](const Socket& s) {
     while (!ReadRequest(s).empty()) Send(s, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", Deadline::In(20s));
   });
-  HttpCheck check = To(peer);
+  HttpCheck check = CheckAt(peer);
   KeptConnection kept;
   for (int keeps = 0; keeps < 2; ++keeps) {
     check.keeps_connection = keeps;
@@ -180,9 +156,9 @@ TEST(HttpCheck, FindsText) {
     c.forbidden_text = "maintenance";
     return c;
   };
-  EXPECT_EQ(ReasonOf(Reply(200, "all ready"), expects), "passed");
-  EXPECT_EQ(ReasonOf(Reply(200, "all"), expects), "text_missing");
-  EXPECT_EQ(ReasonOf(Reply(200, "ready after maintenance"), expects), "text_forbidden");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "all ready"), expects), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "all"), expects), "text_missing");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "ready after maintenance"), expects), "text_forbidden");
 }
 
 // Each body below is {"status":"ok"}, in a form that servers send.
@@ -191,21 +167,21 @@ TEST(HttpCheck, AcceptsAByteOrderMarkAndGzip) {
     c.json = {{"/status", "ok", false}};
     return c;
   };
-  EXPECT_EQ(ReasonOf(Reply(200, "\xEF\xBB\xBF{\"status\":\"ok\"}"), expects), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "\xEF\xBB\xBF{\"status\":\"ok\"}"), expects), "passed");
   const std::string gzip(
       "\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\xff\xab\x56\x2a\x2e\x49\x2c\x29\x2d\x56\xb2"
       "\x52\xca\xcf\x56\xaa\x05\x00\xdd\xed\x13\x1d\x0f\x00\x00\x00",
       35);
-  EXPECT_EQ(ReasonOf(Reply(200, gzip, "Content-Encoding: gzip\r\n"), expects), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, gzip, "Content-Encoding: gzip\r\n"), expects), "passed");
 }
 
 TEST(HttpCheck, SendsItsHeadersAndItsPassword) {
   std::string request;
   Peer peer([&](const Socket& s) {
     request = ReadRequest(s);
-    Send(s, Reply(200, ""), Deadline::In(20s));
+    Send(s, HttpResponse(200), Deadline::In(20s));
   });
-  HttpCheck check = To(peer);
+  HttpCheck check = CheckAt(peer);
   check.headers = {"X-Monitor: yes"};
   check.user_agent = "watcher";
   check.user = "me";
@@ -270,7 +246,7 @@ TEST(HttpCheck, DistinguishesBrokenResponses) {
   for (auto& [reply, reason] : std::map<std::string, std::string>{
            {"", "no_answer"}, {head, "slow_headers"}, {head + "Content-Length: 9\r\n\r\nx", "slow_body"}}) {
     Peer peer(Responds(reply, true));
-    EXPECT_EQ(ReasonName(Ask(To(peer), 300ms).reason), reason);
+    EXPECT_EQ(ReasonName(Ask(CheckAt(peer), 300ms).reason), reason);
   }
 }
 
@@ -279,19 +255,19 @@ TEST(HttpCheck, FollowsRedirectsOnlyOnTheSameHostAndPort) {
     c.max_redirects = 2;
     return c;
   };
-  EXPECT_EQ(ReasonOf(Reply(302, "", "Location: /again\r\n"), follows), "redirect_loop");
-  EXPECT_EQ(ReasonOf(Reply(302, "", "Location: http://127.0.0.2/\r\n"), follows), "redirect");
-  EXPECT_EQ(ReasonOf(Reply(302, "", "Location: http://127.0.0.1:1/\r\n"), follows), "redirect");
-  EXPECT_EQ(ReasonOf(Reply(304, "")), "status");
-  Peer away(Responds(Reply(302, "", "Location: https://me:secret@login.example/in?token=secret\r\n")));
-  const std::string detail = Ask(To(away)).detail;
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: /again\r\n"), follows), "redirect_loop");
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: http://127.0.0.2/\r\n"), follows), "redirect");
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: http://127.0.0.1:1/\r\n"), follows), "redirect");
+  EXPECT_EQ(ReasonOf(HttpResponse(304)), "status");
+  Peer away(Responds(HttpResponse(302, "", "Location: https://me:secret@login.example/in?token=secret\r\n")));
+  const std::string detail = Ask(CheckAt(away)).detail;
   EXPECT_TRUE(detail.ends_with("(status 302): https://login.example/in")) << detail;
   int requests = 0;
   Peer peer([&](const Socket& s) {
     ReadRequest(s);
-    Send(s, ++requests == 1 ? Reply(301, "", "Location: /there\r\n") : Reply(200, ""), Deadline::In(5s));
+    Send(s, ++requests == 1 ? HttpResponse(301, "", "Location: /there\r\n") : HttpResponse(200), Deadline::In(5s));
   });
-  EXPECT_TRUE(Ask(follows(To(peer))).passed());
+  EXPECT_TRUE(Ask(follows(CheckAt(peer))).passed());
   EXPECT_EQ(requests, 2);
 }
 
@@ -334,9 +310,9 @@ TEST(HttpCheck, DistinguishesCertificateFaults) {
     Peer peer([&](const Socket& s) {
       TlsSession tls(s, c.own);
       if (!tls.ok()) return AwaitClose(s);
-      tls.Answer(Reply(200, ""));
+      tls.Answer(HttpResponse(200));
     });
-    HttpCheck check = To(peer, "https");
+    HttpCheck check = CheckAt(peer, "https");
     check.tls.ca_file = c.trusted.cert_file();
     const CheckResult result = Ask(check);
     EXPECT_EQ(ReasonName(result.reason), c.reason) << result.detail;

@@ -15,9 +15,7 @@ class SiteForecast : public testing::Test {
     for (const double end = at_ + seconds; at_ < end; at_ += 2) {
       for (auto& site : sites_.options().sites) {
         for (auto& address : site.addresses) {
-          SiteEvidence evidence = Check(at_, site.name, "public", ReasonOf(site.name + " public"));
-          std::get<CheckLook>(evidence.observation).address = address;
-          Step(sites_, evidence);
+          Step(sites_, CheckAtAddress(at_, site.name, address, ReasonOf(site.name + " public")));
         }
         Step(sites_, Check(at_, site.name, "provider", ReasonOf(site.name + " provider")));
       }
@@ -88,7 +86,7 @@ TEST_F(SiteForecast, TheActiveSiteNeedsAnObservedFailover) {
   FailOverAndBack();
   EXPECT_EQ(Outcome("home"), "takes_over");
   EXPECT_EQ(Outcome("10.0.0.1"), "takes_over");
-  EXPECT_EQ(StatusReport(sites_.Snapshot(NowAt(at_))).next.title, "It would survive the next failure");
+  EXPECT_EQ(ReportAt(sites_, at_).next.title, "It would survive the next failure");
   at_ += 120;
   EXPECT_EQ(Outcome("cloud"), "unknown clients_served") << "the evidence has expired";
 }
@@ -204,7 +202,7 @@ TEST_F(SiteForecast, ADeclaredMachineIsLostWithItsSiteUnderAnyOfItsAddresses) {
   sites_.Configure(options);
   FailOverAndBack();
   SiteEvidence evidence = Check(at_ - 1, "cloud", "database");
-  std::get<CheckLook>(evidence.observation).result.wire.address = "10.0.0.7";
+  ResultIn(evidence).wire.address = "10.0.0.7";
   Step(sites_, evidence);
   DeclareMachines({{"db1", "cloud", {"10.0.0.7"}}});
   EXPECT_EQ(Outcome("home"), "takes_over");
@@ -225,7 +223,7 @@ TEST_F(SiteForecast, TheStandbysOwnChecksMustNotFail) {
   EXPECT_EQ(Outcome("home"), "unknown dependencies");
   for (const bool healthy : {false, true}) {
     SiteEvidence evidence = Check(at_ - 1 + 0.1 * healthy, "cloud", "backend");
-    std::get<CheckLook>(evidence.observation).result.dependencies = {{"database", healthy}};
+    ResultIn(evidence).dependencies = {{"database", healthy}};
     Step(sites_, evidence);
     EXPECT_EQ(Outcome("home"), healthy ? "takes_over" : "unknown dependencies");
   }

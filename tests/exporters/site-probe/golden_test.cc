@@ -19,7 +19,7 @@ wireguard: {file: /run/peers, peers: [{name: cloud, public_key: KEY}]}
 )";
 
 SiteEvidence WithDetails(SiteEvidence e) {
-  auto& result = std::get<CheckLook>(e.observation).result;
+  auto& result = ResultIn(e);
   result.certificate = PeerCertificate{
       CertificateFault::kNone, kOrigin - 86400, kOrigin + 86400 * 60, kOrigin + 86400 * 30, 2, std::string(64, 'a')};
   result.dependencies = {{"database", true}, {"redis", false}};

@@ -5,7 +5,7 @@
 #include "common/gzip.h"
 #include "exporters/site-probe/config_checks.h"
 #include "exporters/site-probe/eyes/check.h"
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 #include "tests/support/tls_peer.h"
 
 namespace http_evidence_test {
@@ -16,44 +16,20 @@ using testing::StartsWith;
 
 const std::string kLong(2 << 20, 'x');
 
-std::string Response(int status, const std::string& body, const std::string& headers = "") {
-  return "HTTP/1.1 " + std::to_string(status) + " X\r\n" + headers + "Content-Length: " + std::to_string(body.size()) +
-         "\r\n\r\n" + body;
-}
-
-std::string Origin(const Peer& peer, const std::string& scheme = "http") {
-  return scheme + "://127.0.0.1:" + std::to_string(peer.port());
-}
-
-// Reads a check from the keys of a configuration file.
-HttpCheck CheckOf(const std::string& url, const std::string& keys = "") {
-  Fields fields = Fields::FromText("check.yml", "{name: x, url: '" + url + "', " + keys + "}");
-  const CheckOptions check = ReadCheck(fields, {5s, 2s});
-  const absl::Status status = fields.Finish();
-  EXPECT_TRUE(status.ok()) << status;
-  return std::get<HttpCheck>(check.what);
-}
-
 std::string ReasonOf(const HttpCheck& check) {
   return std::string(ReasonName(TryHttp(check, {}, Deadline::In(20s)).reason));
 }
 
 std::string ReasonOf(const std::string& response, const std::string& keys = "") {
-  Peer peer([&](const Socket& s) {
-    ReadRequest(s);
-    Send(s, response, Deadline::In(20s));
-  });
-  return ReasonOf(CheckOf(Origin(peer), keys));
+  Peer peer(Responds(response));
+  return ReasonOf(CheckOf(OriginOf(peer), keys));
 }
 
 std::string RequestOf(const std::string& path, const std::string& keys = "") {
   std::string request;
   {
-    Peer peer([&](const Socket& s) {
-      request = ReadRequest(s);
-      Send(s, Response(200, "ready"), Deadline::In(20s));
-    });
-    EXPECT_EQ(ReasonOf(CheckOf(Origin(peer) + path, keys)), "passed");
+    Peer peer([&](const Socket& s) { request = RespondWith(s, HttpResponse(200, "ready")); });
+    EXPECT_EQ(ReasonOf(CheckOf(OriginOf(peer) + path, keys)), "passed");
   }
   return request;
 }
@@ -87,63 +63,59 @@ TEST(HttpInput, TheHostHeaderAlsoAppliesToTheCertificateAndToRedirects) {
   Peer peer([&](const Socket& s) {
     TlsSession tls(s, certificate);
     const std::string request = tls.Read();
-    if (request.find("\r\nHost: shop.example\r\n") == request.npos) return tls.Write(Response(404, ""));
-    if (request.starts_with("GET /a ")) return tls.Write(Response(302, "", "Location: /b\r\n"));
-    if (request.starts_with("GET /b ")) return tls.Write(Response(302, "", "Location: https://shop.example/c\r\n"));
-    tls.Write(Response(200, ""));
+    if (request.find("\r\nHost: shop.example\r\n") == request.npos) return tls.Write(HttpResponse(404));
+    if (request.starts_with("GET /a ")) return tls.Write(HttpResponse(302, "", "Location: /b\r\n"));
+    if (request.starts_with("GET /b ")) return tls.Write(HttpResponse(302, "", "Location: https://shop.example/c\r\n"));
+    tls.Write(HttpResponse(200));
   });
   const std::string tls = "tls: {ca_file: " + std::string(certificate.cert_file()) + "}";
-  EXPECT_EQ(ReasonOf(CheckOf(Origin(peer, "https") + "/a", "redirects: 2, headers: {Host: shop.example}, " + tls)),
+  EXPECT_EQ(ReasonOf(CheckOf(OriginOf(peer, "https") + "/a", "redirects: 2, headers: {Host: shop.example}, " + tls)),
             "passed");
 }
 
 TEST(HttpEvidence, TheStatusDecidesWhateverFollowsIt) {
   const std::string head = "HTTP/1.1 502 Bad Gateway\r\n";
   for (const std::string& response :
-       {Response(502, kLong), head + "\r\n" + kLong, head + "Content-Length: 9\r\n\r\ncut",
-        head + "X: " + kLong + "\r\n\r\n", Response(502, "no gzip", "Content-Encoding: gzip\r\n")})
+       {HttpResponse(502, kLong), head + "\r\n" + kLong, head + "Content-Length: 9\r\n\r\ncut",
+        head + "X: " + kLong + "\r\n\r\n", HttpResponse(502, "no gzip", "Content-Encoding: gzip\r\n")})
     for (std::string keys : {"", "text: ready", "json: /status"}) EXPECT_EQ(ReasonOf(response, keys), "status") << keys;
-  EXPECT_EQ(ReasonOf(Response(403, kLong), "text: ready"), "denied");
+  EXPECT_EQ(ReasonOf(HttpResponse(403, kLong), "text: ready"), "denied");
 }
 
 TEST(HttpEvidence, AnErrorWithAStalledBodyIsNotWaitedOut) {
-  Peer peer([](const Socket& s) {
-    ReadRequest(s);
-    Send(s, "HTTP/1.1 503 X\r\nContent-Length: 9\r\n\r\n", Deadline::In(20s));
-    AwaitClose(s);
-  });
+  Peer peer(Responds("HTTP/1.1 503 X\r\nContent-Length: 9\r\n\r\n", true));
   KeptConnection kept{.waits_out = true};
-  EXPECT_EQ(ReasonName(TryHttp(CheckOf(Origin(peer)), {}, Deadline::In(1s), &kept).reason), "status");
+  EXPECT_EQ(ReasonName(TryHttp(CheckOf(OriginOf(peer)), {}, Deadline::In(1s), &kept).reason), "status");
   EXPECT_FALSE(kept.waits());
 }
 
 TEST(HttpEvidence, ATextInThePartThatWasReadIsFound) {
-  EXPECT_EQ(ReasonOf(Response(200, kLong)), "passed");
-  EXPECT_EQ(ReasonOf(Response(200, "ready" + kLong), "text: ready"), "passed");
-  EXPECT_EQ(ReasonOf(Response(200, kLong.substr(0, 500'000) + "ready"), "text: ready"), "passed");
-  EXPECT_EQ(ReasonOf(Response(200, Gzip("ready" + kLong), "Content-Encoding: gzip\r\n"), "text: ready"), "passed");
-  EXPECT_EQ(ReasonOf(Response(200, "sorry" + kLong), "text: ready, forbidden_text: sorry"), "text_forbidden");
-  EXPECT_EQ(ReasonOf(Response(200, "<html>" + kLong), "json: /status"), "not_json");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, kLong)), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "ready" + kLong), "text: ready"), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, kLong.substr(0, 500'000) + "ready"), "text: ready"), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, Gzip("ready" + kLong), "Content-Encoding: gzip\r\n"), "text: ready"), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "sorry" + kLong), "text: ready, forbidden_text: sorry"), "text_forbidden");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "<html>" + kLong), "json: /status"), "not_json");
 }
 
 TEST(HttpEvidence, ThePartThatWasNotReadIsUnknown) {
-  EXPECT_EQ(ReasonOf(Response(200, kLong + "ready"), "text: ready"), "long_body");
-  EXPECT_EQ(ReasonOf(Response(200, kLong + "sorry"), "forbidden_text: sorry"), "long_body");
-  EXPECT_EQ(ReasonOf(Response(200, "{\"status\":\"" + kLong + "\"}"), "json: /status"), "long_body");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, kLong + "ready"), "text: ready"), "long_body");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, kLong + "sorry"), "forbidden_text: sorry"), "long_body");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "{\"status\":\"" + kLong + "\"}"), "json: /status"), "long_body");
 }
 
 TEST(HttpEvidence, HeadersMayBeAsLongAsBrowsersAllow) {
   std::string headers;
   for (int i = 0; i < 20; ++i) headers += "X-Long: " + std::string(7000, 'a') + "\r\n";
-  EXPECT_EQ(ReasonOf(Response(200, "", headers)), "passed");
+  EXPECT_EQ(ReasonOf(HttpResponse(200, "", headers)), "passed");
 }
 
 TEST(HttpEvidence, ARedirectWithALongBodyIsFollowed) {
   Peer peer([](const Socket& s) {
     const bool moved = ReadRequest(s).starts_with("GET /old ");
-    Send(s, moved ? Response(301, kLong, "Location: /new\r\n") : Response(200, ""), Deadline::In(20s));
+    Send(s, moved ? HttpResponse(301, kLong, "Location: /new\r\n") : HttpResponse(200), Deadline::In(20s));
   });
-  EXPECT_EQ(ReasonOf(CheckOf(Origin(peer) + "/old", "redirects: 1")), "passed");
+  EXPECT_EQ(ReasonOf(CheckOf(OriginOf(peer) + "/old", "redirects: 1")), "passed");
 }
 
 // TlsSession closes without close_notify, as Python's http.server and many devices do.
@@ -152,7 +124,7 @@ TEST(HttpEvidence, ABodyMayEndWithoutCloseNotifyUnlessItsLengthSaysOtherwise) {
   auto reason = [&](const std::string& response) {
     Peer peer([&](const Socket& s) { TlsSession(s, certificate).Answer(response); });
     return ReasonOf(
-        CheckOf(Origin(peer, "https"), "text: ready, tls: {ca_file: " + std::string(certificate.cert_file()) + "}"));
+        CheckOf(OriginOf(peer, "https"), "text: ready, tls: {ca_file: " + std::string(certificate.cert_file()) + "}"));
   };
   EXPECT_EQ(reason("HTTP/1.0 200 OK\r\n\r\nready"), "passed");
   EXPECT_EQ(reason("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nready"), "cut_body");

@@ -3,7 +3,7 @@
 
 #include "exporters/site-probe/eyes/check_eyes.h"
 #include "tests/exporters/site-probe/replay.h"
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 
 namespace long_interval_test {
 
@@ -26,24 +26,14 @@ TEST(ProviderWatch, OneOldFailureDoesNotMakeAFailoverOverdue) {
   }
 }
 
-struct Posted : EyeBoard<SiteEvidence> {
-  Instant Begin(const std::string&, const Deadline&) override { return Clock::now(); }
-  void Post(SiteEvidence) override {}
-  Pace pace() override { return Pace::kCalm; }
-};
-
 // A lost packet must not count for five minutes, and a check that fails occasionally must not run more often.
 TEST(CheckEye, ConfirmsAFailureEarlyAndSkipsTheNextPoll) {
   bool works = true;
   Peer server([&](const Socket& s) {
     ReadRequest(s);
-    Send(s,
-         std::string("HTTP/1.1 ") + (works ? "200 OK" : "503 X") + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n",
-         Deadline::In(20s));
+    Send(s, HttpResponse(works ? 200 : 503), Deadline::In(20s));
   });
-  HttpCheck http;
-  http.url = "http://127.0.0.1:" + std::to_string(server.port()) + "/";
-  CheckEye eye(std::make_shared<Posted>(), "home", {"backend", http, 5min, 40s}, {}, nullptr);
+  CheckEye eye(std::make_shared<RecordingBoard>(), "home", {"backend", CheckAt(server), 5min, 40s}, {}, nullptr);
   auto next = [&] { return eye.Look(Deadline::In(100s)).at; };
   next();  // The first call only schedules the poll.
   works = false;

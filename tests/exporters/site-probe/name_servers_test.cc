@@ -72,7 +72,7 @@ TEST_F(NameServers, OneThatKeepsAFailedSiteProlongsTheOutage) {
   EXPECT_EQ(State(), "0");
   Run(120, "cloud", "home");
   EXPECT_EQ(State(), "0 ns2 name_server_keeps_failed_site");
-  const ReportCard card = StatusReport(sites_.Snapshot(NowAt(at_))).now;
+  const ReportCard card = ReportAt(sites_, at_).now;
   EXPECT_EQ(card.title, "Some clients do not reach shop.example");
   EXPECT_EQ(RowOf(card, "Do now"), "Update the zone on that name server, or stop it so that resolvers use the others.");
   Run(40, "cloud", "cloud");
@@ -84,7 +84,7 @@ TEST_F(NameServers, OneThatMissesASwitchoverIsNamedAfterATransfersTime) {
   EXPECT_EQ(State(), "1");
   Run(10, "cloud", "home");
   EXPECT_EQ(State(), "1 ns2 name_server_disagrees");
-  EXPECT_EQ(StatusReport(sites_.Snapshot(NowAt(at_))).now.title, "shop.example is up, but its name servers disagree");
+  EXPECT_EQ(ReportAt(sites_, at_).now.title, "shop.example is up, but its name servers disagree");
 }
 
 TEST_F(NameServers, ADenialHarmsClientsAndAnErrorDoesNot) {
@@ -107,7 +107,7 @@ TEST_F(NameServers, ThatAllFailAreReportedWhileCachesServeTheClients) {
     for (auto* resolver : {"a", "b", "c"}) Step(sites_, Path(at_ + 1.2, resolver, "home"));
   }
   EXPECT_EQ(State(), "1 ns2 name_server_fails record name_server_fails");
-  EXPECT_EQ(StatusReport(sites_.Snapshot(NowAt(at_))).now.title, "shop.example is up, but its name servers fail");
+  EXPECT_EQ(ReportAt(sites_, at_).now.title, "shop.example is up, but its name servers fail");
   Run(4, "home", "home");
   EXPECT_EQ(State(), "1");
 }

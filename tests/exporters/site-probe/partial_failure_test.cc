@@ -191,9 +191,7 @@ TEST(PartialFailure, NamesWhyAnAddressOrSomeRequestsFail) {
   for (int poll = 0; poll < 60; ++poll) {
     for (const std::string address : {"10.0.0.1", "10.0.0.11"}) {
       const Reason reason = address == "10.0.0.11" && poll > 0 ? Reason::kCertificateExpired : Reason::kPassed;
-      SiteEvidence evidence = Check(5 * poll, "home", "public", reason);
-      std::get<CheckLook>(evidence.observation).address = address;
-      Step(sites, evidence);
+      Step(sites, CheckAtAddress(5 * poll, "home", address, reason));
     }
     Step(sites, Check(5 * poll, "cloud", "public", poll % 4 == 1 ? Reason::kReset : Reason::kPassed));
   }

@@ -7,25 +7,11 @@
 #include "tests/common/dns_peer.h"
 #include "tests/common/isolated.h"
 #include "tests/common/name_server.h"
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 
 namespace path_eye_test {
 
 using namespace std::chrono_literals;
-
-struct Posted : EyeBoard<SiteEvidence> {
-  Instant Begin(const std::string&, const Deadline&) override { return Clock::now(); }
-  void Post(SiteEvidence evidence) override {
-    auto* beside = std::get_if<ForeignAddressLook>(&evidence.observation);
-    if (beside != nullptr)
-      foreign = *beside;
-    else
-      last = std::move(evidence);
-  }
-  Pace pace() override { return Pace::kCalm; }
-  SiteEvidence last;
-  ForeignAddressLook foreign;
-};
 
 // Returns the look for a DNS response with these binary IPv4 addresses. A server on 127.0.0.1 responds with `status`.
 PathLook Followed(const std::vector<std::string>& to, const std::string& status, const SiteAddresses& sites,
@@ -47,11 +33,11 @@ PathLook Followed(const std::vector<std::string>& to, const std::string& status,
   HttpCheck http;
   http.url = "http://shop.example:" + std::to_string(server.port()) + "/";
   http.authorization.value = "Bearer hidden";
-  auto board = std::make_shared<Posted>();
+  auto board = std::make_shared<RecordingBoard>();
   PathEye eye(board, "office", dns.server(), true, {"public", http, 5s, 40s}, sites, {{*ParseCidr(allowed)}, {}});
   eye.Look(Deadline::In(100s));
-  if (foreign != nullptr) *foreign = board->foreign;
-  return std::get<PathLook>(board->last.observation);
+  if (foreign != nullptr) *foreign = board->Last<ForeignAddressLook>();
+  return board->Last<PathLook>();
 }
 
 const std::string kHere("\x7f\x00\x00\x01", 4), kClosedHere("\x7f\x00\x00\x02", 4);

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/site-probe/eyes/check.h"
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 
 namespace proxy_test {
 
@@ -19,10 +19,7 @@ HttpCheck Through(int proxy_port, const std::string& url = "https://shop.example
 }
 
 CheckResult ResultOf(const std::string& response_to_connect) {
-  Peer proxy([&](const Socket& s) {
-    ReadRequest(s);
-    Send(s, response_to_connect, Deadline::In(20s));
-  });
+  Peer proxy(Responds(response_to_connect));
   return TryHttp(Through(proxy.port()), {}, Deadline::In(20s));
 }
 

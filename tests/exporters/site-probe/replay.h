@@ -51,6 +51,16 @@ inline SiteEvidence Check(double begin, const std::string& site, const std::stri
           CheckLook{site, check, ResultFor(reason)}};
 }
 
+// The public check at one address of a site.
+inline SiteEvidence CheckAtAddress(double begin, const std::string& site, const std::string& address,
+                                   Reason reason = Reason::kPassed) {
+  SiteEvidence evidence = Check(begin, site, kPublicCheck, reason);
+  std::get<CheckLook>(evidence.observation).address = address;
+  return evidence;
+}
+
+inline CheckResult& ResultIn(SiteEvidence& evidence) { return std::get<CheckLook>(evidence.observation).result; }
+
 // A resolver's response and the result for its clients. An empty destination means that it does not respond.
 inline SiteEvidence Path(double begin, const std::string& resolver, const std::string& destination,
                          Reason reason = Reason::kPassed, uint32_t ttl = 20) {
@@ -85,6 +95,8 @@ inline std::string ValueOf(const Sites& sites, double at, const std::string& ser
     if (line.starts_with(series + " ")) return line.substr(line.rfind(' ') + 1);
   return "";
 }
+inline Report ReportAt(const Sites& sites, double at) { return StatusReport(sites.Snapshot(NowAt(at))); }
+
 inline std::string Up(const Sites& sites, double at, const std::string& scope) {
   return ValueOf(sites, at, "ha_service_up{service=\"site\",scope=\"" + scope + "\"}");
 }

@@ -5,22 +5,16 @@
 
 #include <future>
 
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 
 namespace shared_endpoint_test {
 
 using namespace std::chrono_literals;
 
 CheckOptions To(const Peer& peer, Duration interval, Duration timeout) {
-  HttpCheck http;
-  http.url = "http://127.0.0.1:" + std::to_string(peer.port()) + "/";
+  HttpCheck http = CheckAt(peer);
   http.addresses = {"127.0.0.1"};
   return {"public", http, interval, timeout};
-}
-
-void Answer(const Socket& s, const std::string& status) {
-  ReadRequest(s);
-  Send(s, "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n", Deadline::In(20s));
 }
 
 std::optional<SharedEndpoint::Response> Ask(SharedEndpoint& endpoint, const std::string& eye) {
@@ -28,7 +22,7 @@ std::optional<SharedEndpoint::Response> Ask(SharedEndpoint& endpoint, const std:
 }
 
 TEST(SharedEndpoint, SendsARequestForEachEyeWhileTheServerIsUp) {
-  Peer peer([](const Socket& s) { Answer(s, "200 OK"); });
+  Peer peer(Responds(HttpResponse(200)));
   SharedEndpoint endpoint(To(peer, 5s, 10s));
   for (int i = 0; i < 2; ++i)
     for (auto* eye : {"a", "b"}) EXPECT_TRUE(Ask(endpoint, eye)->result.passed());
@@ -38,7 +32,7 @@ TEST(SharedEndpoint, SendsARequestForEachEyeWhileTheServerIsUp) {
 
 TEST(SharedEndpoint, SharesFailuresAndTheFirstSuccess) {
   std::atomic<bool> well = false;
-  Peer peer([&](const Socket& s) { Answer(s, well ? "200 OK" : "503 X"); });
+  Peer peer([&](const Socket& s) { RespondWith(s, HttpResponse(well ? 200 : 503)); });
   SharedEndpoint endpoint(To(peer, 2s, 10s));
   EXPECT_FALSE(Ask(endpoint, "a")->result.passed());
   EXPECT_FALSE(Ask(endpoint, "b")->result.passed());
@@ -55,7 +49,7 @@ TEST(SharedEndpoint, SharesFailuresAndTheFirstSuccess) {
 }
 
 TEST(SharedEndpoint, PollsLessOftenAfterARejection) {
-  Peer peer([](const Socket& s) { Answer(s, "429 X"); });
+  Peer peer(Responds(HttpResponse(429)));
   SharedEndpoint endpoint(To(peer, 5s, 10s));
   const Instant before = Clock::now();
   EXPECT_EQ(Ask(endpoint, "a")->result.reason, Reason::kDenied);
@@ -64,7 +58,7 @@ TEST(SharedEndpoint, PollsLessOftenAfterARejection) {
 
 // Two more eyes come only because another address fails. That must not raise the load on this one.
 TEST(SharedEndpoint, FallbackPollsDoNotRaiseTheRate) {
-  Peer peer([](const Socket& s) { Answer(s, "503 X"); });
+  Peer peer(Responds(HttpResponse(503)));
   SharedEndpoint endpoint(To(peer, 6s, 10s));
   const Instant before = Clock::now();
   EXPECT_FALSE(Ask(endpoint, "a")->result.passed());
@@ -78,7 +72,7 @@ TEST(SharedEndpoint, AwaitsAnAcceptedRequestInsteadOfRepeatingIt) {
   std::promise<void> goes_on;
   Peer peer([still = goes_on.get_future().share()](const Socket& s) {
     still.wait();
-    Answer(s, "200 OK");
+    RespondWith(s, HttpResponse(200));
   });
   SharedEndpoint endpoint(To(peer, 5s, 200ms));
   auto other = std::async(std::launch::async, [&] { return Ask(endpoint, "b"); });

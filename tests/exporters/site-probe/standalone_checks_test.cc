@@ -29,7 +29,7 @@ TEST(StandaloneChecks, PassTheirLabelsOn) {
 
 TEST(StandaloneChecks, AreReportedWithoutAnySeriesOfSites) {
   Sites sites(OptionsOf(kChecks));
-  auto headline = [&](double at) { return StatusReport(sites.Snapshot(NowAt(at))).now.title; };
+  auto headline = [&](double at) { return ReportAt(sites, at).now.title; };
   Step(sites, Check(0, kNoSite, "wiki"));
   EXPECT_EQ(headline(1), "Checks without a result: gateway");
   Step(sites, Check(1, kNoSite, "gateway"));
@@ -43,7 +43,7 @@ TEST(StandaloneChecks, AreReportedWithoutAnySeriesOfSites) {
 
 // The state of the check `wiki` on the status page, which its series must repeat.
 std::string StateOfWiki(const Sites& sites, double at) {
-  const ReportCell cell = StatusReport(sites.Snapshot(NowAt(at))).tables.at(0).rows.at(0).at(1);
+  const ReportCell cell = ReportAt(sites, at).tables.at(0).rows.at(0).at(1);
   EXPECT_NE(PageOf(sites, at).find("is=\"" + cell.text + "\",address=\"" + cell.small + "\"} 1"), std::string::npos);
   return cell.text;
 }
@@ -56,8 +56,7 @@ TEST(StandaloneChecks, NameTheExportersOwnNetwork) {
     Step(sites, Check(3, kNoSite, "wiki", reason));
     EXPECT_EQ(StateOfWiki(sites, 5), "no anchor responds either, so the exporter's own network has failed");
   }
-  EXPECT_EQ(StatusReport(sites.Snapshot(NowAt(5))).now.lead,
-            "No anchor responds: the exporter's own network has failed.");
+  EXPECT_EQ(ReportAt(sites, 5).now.lead, "No anchor responds: the exporter's own network has failed.");
 }
 
 TEST(StandaloneChecks, FailWithTheirZoneButNotWithTheResolver) {
@@ -73,7 +72,7 @@ TEST(StandaloneChecks, ADenialIsNewsOnlyAfterASuccess) {
   Sites sites(OptionsOf(kChecks));
   const auto deny = [&](double at, int status) {
     SiteEvidence evidence = Check(at, kNoSite, "wiki", Reason::kDenied);
-    std::get<CheckLook>(evidence.observation).result.status = status;
+    ResultIn(evidence).status = status;
     Step(sites, evidence);
     return StateOfWiki(sites, at + 1);
   };
@@ -97,11 +96,11 @@ TEST(StandaloneChecks, ReportADeadAddressBesideOneThatServes) {
 
   Sites sites(OptionsOf(kChecks));
   SiteEvidence evidence = Check(0, kNoSite, "wiki");
-  std::get<CheckLook>(evidence.observation).result.failing_addresses = others.Failing();
+  ResultIn(evidence).failing_addresses = others.Failing();
   Step(sites, evidence);
   Step(sites, Check(0, kNoSite, "gateway"));
   EXPECT_EQ(StateOfWiki(sites, 1), "one address of its name fails, while another one serves");
-  EXPECT_EQ(StatusReport(sites.Snapshot(NowAt(1))).now.title, "Checks that need attention: wiki");
+  EXPECT_EQ(ReportAt(sites, 1).now.title, "Checks that need attention: wiki");
 
   addresses = {"10.0.0.1"};
   EXPECT_EQ(others.Choose(addresses, "10.0.0.1", At(200)), std::nullopt);
@@ -113,7 +112,7 @@ TEST(StandaloneChecks, MayStandBesideSites) {
   Step(sites, Check(0, "home", "public"));
   Step(sites, Check(0, kNoSite, "wiki", Reason::kStatus));
   EXPECT_EQ(Up(sites, 1, "home"), "1");
-  EXPECT_EQ(StatusReport(sites.Snapshot(NowAt(1))).tables.back().rows[0][0].text, "wiki");
+  EXPECT_EQ(ReportAt(sites, 1).tables.back().rows[0][0].text, "wiki");
 }
 
 TEST(StandaloneChecks, AResultOutlastsThePollOfASilentResolver) {

@@ -37,7 +37,7 @@ TEST(BlackboxSeries, CountEveryFailedAttemptAsFailure) {
 TEST(BlackboxSeries, DescribeAPingOverIpv6) {
   Sites sites(OptionsOf("checks: [{name: gateway, ping: '2001:db8::1'}]"));
   SiteEvidence evidence = Check(0, kNoSite, "gateway");
-  std::get<CheckLook>(evidence.observation).result.wire = {.address = "2001:db8::1", .round_trip = 250ms};
+  ResultIn(evidence).wire = {.address = "2001:db8::1", .round_trip = 250ms};
   Step(sites, evidence);
   const Page page = ProbeAt(sites, 1);
   EXPECT_EQ(page.Get("probe_ip_protocol"), 6);

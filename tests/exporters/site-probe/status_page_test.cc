@@ -22,7 +22,7 @@ Report After(Reason home, Reason cloud, const std::string& leads = "home") {
   Sites sites(TwoSites());
   for (double at = 0; at < 10; ++at) Look(sites, at, Reason::kPassed, Reason::kPassed, "home");
   for (double at = 10; at < 20; ++at) Look(sites, at, home, cloud, leads);
-  return StatusReport(sites.Snapshot(NowAt(20)));
+  return ReportAt(sites, 20);
 }
 
 constexpr auto kWell = Reason::kPassed, kDead = Reason::kConnectRefused;
@@ -61,7 +61,7 @@ TEST(SitesReport, ExplainsHowToTrustACertificate) {
     EXPECT_EQ(helps(RowOf(After(reason, reason).now, "Why")), may_help);
     Sites sites(TwoSites());
     Step(sites, Check(0, "home", "public", reason));
-    EXPECT_EQ(helps(RowOf(StatusReport(sites.Snapshot(NowAt(0))).now, "Do now")), may_help);
+    EXPECT_EQ(helps(RowOf(ReportAt(sites, 0).now, "Do now")), may_help);
   }
 }
 
@@ -73,7 +73,7 @@ TEST(SitesReport, StatesWhetherDnsWillFailOver) {
       Look(sites, at, at < 10 ? kWell : kDead, kWell, "home");
       Step(sites, Check(at, "home", "provider", at < 10 ? kWell : provider));
     }
-    return RowOf(StatusReport(sites.Snapshot(NowAt(until))).now, "Do now");
+    return RowOf(ReportAt(sites, until).now, "Do now");
   };
   EXPECT_THAT(says(kDead, 20), testing::StartsWith("Wait: the DNS provider should send clients to cloud by "));
   EXPECT_THAT(says(kDead, 60),
@@ -96,7 +96,7 @@ TEST(SitesReport, DistinguishesTheRemainingStates) {
   Sites sites(TwoSites());
   for (double at = 0; at < 10; ++at) Look(sites, at, kWell, kWell, "home");
   for (double at = 10; at < 20; ++at) Look(sites, at, kDead, kWell, "cloud", "c");
-  const Report stale = StatusReport(sites.Snapshot(NowAt(20)));
+  const Report stale = ReportAt(sites, 20);
   EXPECT_EQ(stale.now.title, "Some clients do not reach shop.example");
   EXPECT_EQ(RowOf(stale.now, "Why"),
             "Site home is down. The request for shop.example fails at home: connection refused.");
@@ -113,7 +113,7 @@ TEST(SitesReport, DoesNotBlameCachesBehindAProxy) {
     for (auto* resolver : {"a", "b", "c"})
       Step(sites, Path(at + 0.1, resolver, kForeignAddress, at < 10 ? kWell : Reason::kDnsForeign));
   }
-  const ReportCard card = StatusReport(sites.Snapshot(NowAt(20))).now;
+  const ReportCard card = ReportAt(sites, 20).now;
   EXPECT_EQ(RowOf(card, "Do now"), "Repair home, or let the proxy at that address use another site.");
   EXPECT_EQ(card.runbook, "SiteUnreachable");
 }
@@ -125,7 +125,7 @@ TEST(SitesReport, SaysThatClientsAreServedAlthoughNoSiteIsKnown) {
     for (auto* resolver : {"a", "b", "c"}) Step(sites, Path(at, resolver, kForeignAddress));
     for (auto* site : {"home", "cloud"}) Step(sites, Check(at + 0.1, site, "public", kDead));
   }
-  const ReportCard card = StatusReport(sites.Snapshot(NowAt(20))).now;
+  const ReportCard card = ReportAt(sites, 20).now;
   EXPECT_EQ(card.grade, Grade::kUnknown);
   EXPECT_EQ(card.title, "shop.example is up, but the state of its sites is unknown");
   EXPECT_THAT(RowOf(card, "Why"), testing::HasSubstr("proxy"));
@@ -138,7 +138,7 @@ TEST(SitesReport, GivesTheReasonOfEachSiteIfAllAreDown) {
     Step(sites, Check(at, "home", "public", at == 0 ? Reason::kPassed : Reason::kCertificateExpired));
     Step(sites, Check(at, "cloud", "public", at == 0 ? Reason::kPassed : Reason::kConnectRefused));
   }
-  EXPECT_EQ(RowOf(StatusReport(sites.Snapshot(NowAt(26))).now, "Why"),
+  EXPECT_EQ(RowOf(ReportAt(sites, 26).now, "Why"),
             "The request for shop.example fails at home: the certificate has expired. "
             "The request for shop.example fails at cloud: connection refused.");
 }
@@ -162,7 +162,7 @@ TEST(SitesReport, APrivateAddressIsAnOutageOnlyIfThePublicRecordHasIt) {
     EXPECT_THAT(PageOf(sites, 151), testing::HasSubstr("sends clients to a private address"));
   }
   EXPECT_EQ(Up(sites, 196, "all"), "0");
-  const ReportCard card = StatusReport(sites.Snapshot(NowAt(196))).now;
+  const ReportCard card = ReportAt(sites, 196).now;
   EXPECT_EQ(RowOf(card, "Do now"), "Correct the record, and the DNS updater that wrote it.");
   EXPECT_THAT(RowOf(card, "Clients"), testing::HasSubstr("192.168.0.10, which belongs to no site"));
 }

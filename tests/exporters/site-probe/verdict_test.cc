@@ -60,7 +60,7 @@ TEST(Sites, ACertificateOutsideTheCaFileProvesNothing) {
       if (trusted_before) Step(sites, Check(-1, "cloud", "public"));
       for (double at = 0; at < 5; ++at) {
         SiteEvidence e = Check(at, "home", "public", reason);
-        std::get<CheckLook>(e.observation).result.by_ca_file = by_ca_file;
+        ResultIn(e).by_ca_file = by_ca_file;
         Step(sites, e);
       }
       // The host's CA certificates may be old, or lack one that users have.
@@ -284,7 +284,7 @@ TEST(Sites, AProviderCheckThatProvesNothingExpectsNoFailover) {
     Each(0, 60, 5, [&](double at) {
       Step(sites, Check(at, "home", "public"));
       SiteEvidence provider = Check(at, "home", "provider", answer.first);
-      std::get<CheckLook>(provider.observation).result.status = answer.second;
+      ResultIn(provider).status = answer.second;
       Step(sites, provider);
       Step(sites, Path(at, "record", "home"));
     });

@@ -4,17 +4,13 @@
 #include <set>
 
 #include "exporters/site-probe/eyes/check.h"
-#include "tests/support/peer.h"
+#include "tests/exporters/site-probe/servers.h"
 #include "tests/support/tls_peer.h"
 #include "tests/support/wait.h"
 
 namespace visit_test {
 
 using namespace std::chrono_literals;
-
-std::string Reply(int status, const std::string& headers = "") {
-  return "HTTP/1.1 " + std::to_string(status) + " X\r\n" + headers + "Content-Length: 0\r\n\r\n";
-}
 
 // An HTTPS server that counts full and resumed handshakes.
 struct Site {
@@ -25,13 +21,12 @@ struct Site {
     TlsSession tls(s, renewed ? other : certificate);
     if (!tls.ok()) return AwaitClose(s);
     ++(tls.resumed() ? resumed : full);
-    tls.Answer(Reply(status));
+    tls.Answer(HttpResponse(status));
     AwaitClose(s);
   }};
 
   HttpCheck Check() {
-    HttpCheck check;
-    check.url = "https://127.0.0.1:" + std::to_string(peer.port()) + "/";
+    HttpCheck check = CheckAt(peer, "https");
     check.tls.ca_file = certificate.cert_file();
     return check;
   }
@@ -140,10 +135,10 @@ TEST(Cookies, AreSentToTheTargetOfARedirect) {
   Peer peer([&](const Socket& s) {
     const bool known = ReadRequest(s).find("\r\nCookie: seen=yes\r\n") != std::string::npos;
     strangers += !known;
-    Send(s, known ? Reply(200) : Reply(302, "Set-Cookie: seen=yes; Path=/\r\nLocation: /\r\n"), Deadline::In(5s));
+    Send(s, known ? HttpResponse(200) : HttpResponse(302, "", "Set-Cookie: seen=yes; Path=/\r\nLocation: /\r\n"),
+         Deadline::In(5s));
   });
-  HttpCheck check;
-  check.url = "http://127.0.0.1:" + std::to_string(peer.port()) + "/";
+  HttpCheck check = CheckAt(peer);
   check.max_redirects = 1;
   KeptConnection kept;
   for (int attempt = 1; attempt <= 2; ++attempt) {
@@ -154,10 +149,7 @@ TEST(Cookies, AreSentToTheTargetOfARedirect) {
 
 // The public name has a different address on each site, so no check may reuse another's address.
 TEST(Addresses, AreNotSharedBetweenChecks) {
-  Peer peer([](const Socket& s) {
-    ReadRequest(s);
-    Send(s, Reply(200), Deadline::In(5s));
-  });
+  Peer peer(Responds(HttpResponse(200)));
   for (std::string host : {"shop.example", "127.0.0.2"}) {
     HttpCheck check;
     check.url = "http://" + host + ":" + std::to_string(peer.port()) + "/";
@@ -180,11 +172,10 @@ TEST(Redirects, ToAnotherHostReportTheCertificateThatExpiresFirst) {
         AwaitClose(s);
       };
     };
-    const auto url_of = [](const Peer& peer) { return "https://127.0.0.1:" + std::to_string(peer.port()) + "/"; };
-    const Peer second(server(first_is_early ? late : early, Reply(200)));
-    const Peer first(server(first_is_early ? early : late, Reply(302, "Location: " + url_of(second) + "\r\n")));
-    HttpCheck check;
-    check.url = url_of(first);
+    const Peer second(server(first_is_early ? late : early, HttpResponse(200)));
+    const Peer first(server(first_is_early ? early : late,
+                            HttpResponse(302, "", "Location: " + OriginOf(second, "https") + "/\r\n")));
+    HttpCheck check = CheckAt(first, "https");
     check.tls.verify = TlsOptions::Verify::kNone;
     check.follows_other_hosts = true;
     check.max_redirects = 1;
@@ -199,12 +190,9 @@ TEST(Redirects, ToTheSamePageAreFollowed) {
   Site site;
   const std::string host = "127.0.0.1:" + std::to_string(site.peer.port());
   auto ask = [&](const std::string& location) {
-    Peer plain([&](const Socket& s) {
-      ReadRequest(s);
-      Send(s, Reply(301, "Location: " + location + "\r\nConnection: close\r\n"), Deadline::In(20s));
-    });
+    Peer plain(Responds(HttpResponse(301, "", "Location: " + location + "\r\n")));
     HttpCheck check = site.Check();
-    check.url = "http://127.0.0.1:" + std::to_string(plain.port()) + "/ready";
+    check.url = OriginOf(plain) + "/ready";
     return std::string(ReasonName(TryHttp(check, {}, Deadline::In(20s)).reason));
   };
   EXPECT_EQ(ask("https://" + host + "/ready"), "passed");

@@ -7,6 +7,7 @@
 
 #include "exporters/site-probe/verdict/own_host.h"
 #include "tests/exporters/site-probe/replay.h"
+#include "tests/exporters/site-probe/servers.h"
 #include "tests/support/files.h"
 #include "tests/support/times.h"
 
@@ -136,35 +137,29 @@ TEST(Wireguard, ForgetsTheTrafficOfAPeerThatWasRemoved) {
   EXPECT_EQ(Up(tracker, 1000), false) << "a counter that starts again is no traffic";
 }
 
-struct LastLook : EyeBoard<SiteEvidence> {
-  Instant Begin(const std::string&, const Deadline&) override { return Clock::now(); }
-  void Post(SiteEvidence evidence) override { state = std::get<WireguardLook>(evidence.observation).state; }
-  Pace pace() override { return Pace::kCalm; }
-  absl::StatusOr<WireguardState> state;
-};
-
 // The age of the file shows that the timer has stopped, so it must not be the time of reading.
 TEST(WireguardEye, RereadsTheFileAndDatesItByItsLastWrite) {
   const TemporaryDirectory directory;
   const std::string file = directory / "peers";
-  const auto board = std::make_shared<LastLook>();
+  const auto board = std::make_shared<RecordingBoard>();
   WireguardEye eye(board, file);
   const auto poll = [&] { return eye.Look(Deadline::In(std::chrono::seconds(10))).status; };
+  const auto state = [&] { return board->Last<WireguardLook>().state; };
 
   EXPECT_TRUE(std::string(poll().message()).starts_with(file + " cannot be read"));
-  EXPECT_FALSE(board->state.ok());
+  EXPECT_FALSE(state().ok());
 
   WriteText(file, kOutput);
   const utimbuf times{.actime = 1'700'000'500, .modtime = 1'700'000'000};
   ASSERT_EQ(utime(file.c_str(), &times), 0);
   EXPECT_TRUE(poll().ok());
-  ASSERT_TRUE(board->state.ok()) << board->state.status();
-  EXPECT_EQ(board->state->peers.size(), 2u);
-  EXPECT_EQ(board->state->written_unix_seconds, 1'700'000'000);
+  ASSERT_TRUE(state().ok()) << state().status();
+  EXPECT_EQ(state()->peers.size(), 2u);
+  EXPECT_EQ(state()->written_unix_seconds, 1'700'000'000);
 
   WriteText(file, "transfer\nwg0 KEY= 180\n");
   EXPECT_EQ(poll().message(), file + ": line 2 is not what 'wg show all transfer' prints");
-  EXPECT_FALSE(board->state.ok());
+  EXPECT_FALSE(state().ok());
 }
 
 }  // namespace wireguard_test
