@@ -1,11 +1,16 @@
-// Tests a configuration that has only a list of checks.
+// Tests a configuration that has only a list of checks, and its series under /probe. lab/blackbox_lab_test.cc compares
+// the series that need a server with those of blackbox_exporter.
 #include <gtest/gtest.h>
 
 #include "exporters/site-probe/eyes/check_eyes.h"
 #include "exporters/site-probe/groups.h"
+#include "exporters/site-probe/probe/prober.h"
 #include "tests/exporters/site-probe/replay.h"
+#include "tests/support/page.h"
 
 namespace standalone_checks_test {
+
+using namespace std::chrono_literals;
 
 constexpr char kChecks[] = "checks: [{name: wiki, url: 'https://wiki.example/'}, {name: gateway, ping: 10.0.0.1}]\n";
 
@@ -123,6 +128,41 @@ TEST(StandaloneChecks, AResultOutlastsThePollOfASilentResolver) {
   const std::string series = "site_check_up{target_site=\"none\",check=\"wiki\"}";
   EXPECT_EQ(ValueOf(sites, held_back + 1, series), "1");
   EXPECT_EQ(ValueOf(sites, held_back + 3, series), "");
+}
+
+Page ProbeAt(const Sites& sites, double at) {
+  const CheckOptions& check = sites.options().checks.front();
+  ProbePage page;
+  ExportAsBlackbox(check, sites.SnapshotOfCheck(kNoSite, check.name, NowAt(at).at), page);
+  return ReadPage(page.Render());
+}
+
+TEST(BlackboxSeries, AreAbsentWithoutARecentResult) {
+  Sites sites(OptionsOf("checks: [{name: wiki, url: 'https://wiki.example/'}]"));
+  EXPECT_EQ(ProbeAt(sites, 0).body, "");
+  Step(sites, Check(0, kNoSite, "wiki"));
+  EXPECT_EQ(ProbeAt(sites, 1).Get("probe_success"), 1);
+  EXPECT_EQ(ProbeAt(sites, 60).body, "");
+}
+
+TEST(BlackboxSeries, CountEveryFailedAttemptAsFailure) {
+  Sites sites(OptionsOf("checks: [{name: wiki, url: 'https://wiki.example/'}]"));
+  Step(sites, Check(0, kNoSite, "wiki", Reason::kProxyFailed));
+  EXPECT_EQ(ProbeAt(sites, 1).Get("probe_success"), 0);
+  Step(sites, Check(5, kNoSite, "wiki", Reason::kJsonDiffers));
+  EXPECT_EQ(ProbeAt(sites, 6).Get("probe_failed_due_to_cel"), 1);
+  EXPECT_EQ(ProbeAt(sites, 6).Get("probe_failed_due_to_regex"), 0);
+}
+
+TEST(BlackboxSeries, DescribeAPingOverIpv6) {
+  Sites sites(OptionsOf("checks: [{name: gateway, ping: '2001:db8::1'}]"));
+  SiteEvidence evidence = Check(0, kNoSite, "gateway");
+  ResultIn(evidence).wire = {.address = "2001:db8::1", .round_trip = 250ms};
+  Step(sites, evidence);
+  const Page page = ProbeAt(sites, 1);
+  EXPECT_EQ(page.Get("probe_ip_protocol"), 6);
+  EXPECT_EQ(page.Get("probe_icmp_duration_seconds", {{"phase", "rtt"}}), 0.25);
+  EXPECT_FALSE(page.Has("probe_http_status_code"));
 }
 
 }  // namespace standalone_checks_test
