@@ -22,7 +22,7 @@ constexpr char kProbesWith[] = R"(probes:
 class Simulation {
  public:
   explicit Simulation(const std::string& more = "")
-      : piholes_(Options(more)),
+      : piholes_(PiholesFrom("piholes: [{name: pi, dns: 10.0.0.2}]\n" + more).value()),
         eye_(nullptr, "pi", {}, piholes_.options().probes, 15s, 60s,
              [this](auto&, auto& queries, auto& deadline, auto) { return Respond(queries, deadline); }) {}
 
@@ -50,11 +50,6 @@ class Simulation {
   std::string Why() const { return Explain(piholes_.Snapshot(NowAt(at_)).piholes[0].diagnosis); }
 
  private:
-  static PiholesOptions Options(const std::string& more) {
-    Fields fields = Fields::FromText("c.yml", "piholes: [{name: pi, dns: 10.0.0.2}]\n" + more);
-    return ReadPiholes(fields).value();
-  }
-
   ChaosCounters Counters() {
     upstream_.sent += 30;
     upstream_.failed += other_clients_fail ? 10 : 0;

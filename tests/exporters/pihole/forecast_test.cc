@@ -20,29 +20,19 @@ struct Network {
   std::vector<UpstreamLook> upstream_polls_of_b = {};
   Outcomes outcomes_of_a = {};
 
-  // The outcome, and the first precondition that is not met: "down upstream_remains".
   std::string Without(const std::string& gone) const {
-    Fields fields = Fields::FromText("c.yml", "piholes: [{name: a, " + keys_of_a + "}, {name: b, " + keys_of_b + "}]");
-    Piholes piholes(ReadPiholes(fields).value());
+    Piholes piholes(PiholesFrom("piholes: [{name: a, " + keys_of_a + "}, {name: b, " + keys_of_b + "}]").value());
     for (int minute : {0, 1}) {
       piholes.Step(Poll(minute, "a", a, outcomes_of_a), NowAt(60 * minute + 0.1));
       piholes.Step(Poll(minute, "b", b, outcomes_of_b), NowAt(60 * minute + 0.1));
     }
     for (auto& poll : upstream_polls_of_b) piholes.Step({{"upstream", At(60.2), At(60.3)}, "b", poll}, NowAt(60.3));
     for (auto& [name, hosts] : records) {
-      auto api = std::make_shared<ApiSnapshot>();
-      api->config = {std::make_shared<const ConfigItems>(FingerprintsOf({{"dns_hosts", hosts}})), At(60.5),
-                     std::chrono::minutes(5)};
-      piholes.Step({{"api " + name, At(60.4), At(60.5)}, name, ApiLook{ApiState::kOk, {}, api}}, NowAt(60.5));
+      ApiSnapshot api;
+      api.config = PartAt(60.5, FingerprintsOf({{"dns_hosts", hosts}}), std::chrono::minutes(5));
+      Feed(piholes, ApiWith(60.5, name, api));
     }
-    for (auto& forecast : Forecasts(piholes.Snapshot(NowAt(60 + age_seconds)))) {
-      if (forecast.gone != gone) continue;
-      EXPECT_TRUE(forecast.after != After::kUnknown || !forecast.remedy.empty()) << forecast.why;
-      for (auto& entry : forecast.preconditions)
-        if (!entry.met.IsYes()) return std::string(AfterName(forecast.after)) + " " + entry.name;
-      return std::string(AfterName(forecast.after));
-    }
-    return "no forecast";
+    return OutcomeWithout(piholes.Snapshot(NowAt(60 + age_seconds)), gone);
   }
 
   static PiholeEvidence Poll(int minute, const std::string& name, const Upstreams& upstreams,

@@ -88,11 +88,9 @@ PiholeEvidence WithCounters(PiholeEvidence e) {
   return e;
 }
 
-void Step(Piholes& piholes, PiholeEvidence e) { piholes.Step(e, NowAt(Seconds(e.end - At(0)))); }
-
 void StepApi(Piholes& piholes, double at, const std::string& pihole,
              std::shared_ptr<ApiSnapshot> snapshot) {
-  Step(piholes, {{"api " + pihole, At(at - 0.01), At(at)}, pihole,
+  Feed(piholes, {{"api " + pihole, At(at - 0.01), At(at)}, pihole,
                  ApiLook{ApiState::kOk, Traffic(), std::move(snapshot)}});
 }
 
@@ -111,18 +109,18 @@ Samples Verdict() {
   using enum ProbeOutcome;
   const Outcomes unblocked{{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}};
   for (double at : {0, 15, 16, 17, 18, 30, 45, 46}) {
-    Step(piholes, WithCounters(Dns(at, "pihole1")));
-    Step(piholes, Dns(at, "pihole2", at < 30 ? Outcomes() : unblocked));
+    Feed(piholes, WithCounters(Dns(at, "pihole1")));
+    Feed(piholes, Dns(at, "pihole2", at < 30 ? Outcomes() : unblocked));
     bool away = at == 15 || at == 16 || at > 40;
-    Step(piholes, Dns(at, "pihole3", away ? Each(kConnectionRefused) : Outcomes()));
-    Step(piholes, WithCounters(Dns(at, "pihole4")));
-    Step(piholes, Dns(at, "vip", at == 15 || at == 16 ? Each(kConnectionRefused) : Outcomes()));
+    Feed(piholes, Dns(at, "pihole3", away ? Each(kConnectionRefused) : Outcomes()));
+    Feed(piholes, WithCounters(Dns(at, "pihole4")));
+    Feed(piholes, Dns(at, "vip", at == 15 || at == 16 ? Each(kConnectionRefused) : Outcomes()));
     for (int confirmed = 0; confirmed < 2; ++confirmed)
-      Step(piholes, {{"identity", At(at), At(at)}, "", IdentityLook{{{at < 16 ? "pihole3" : "pihole1", "vip"}}}});
+      Feed(piholes, {{"identity", At(at), At(at)}, "", IdentityLook{{{at < 16 ? "pihole3" : "pihole1", "vip"}}}});
   }
   StepApi(piholes, 45, "pihole1", Recorded(45, true));
   StepApi(piholes, 45.1, "pihole2", off);
-  Step(piholes, Api(45.2, "pihole3", ApiState::kUnreachable));
+  Feed(piholes, Api(45.2, "pihole3", ApiState::kUnreachable));
   Samples samples;
   ExportMetrics(piholes.Snapshot(NowAt(47)), samples);
   return samples;

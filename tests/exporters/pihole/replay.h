@@ -9,6 +9,11 @@
 #include "exporters/pihole/page/page.h"
 #include "tests/support/times.h"
 
+inline absl::StatusOr<PiholesOptions> PiholesFrom(const std::string& yaml) {
+  Fields fields = Fields::FromText("c.yml", yaml);
+  return ReadPiholes(fields);
+}
+
 inline PiholesOptions ThreePiholes(std::vector<std::string> names = {"pihole1", "pihole2",
                                                                      "pihole3"}) {
   Fields fields = Fields::FromText("no file", "");
@@ -68,6 +73,16 @@ inline PiholeEvidence Unsent(double begin, const std::string& pihole) {
   return e;
 }
 
+// A response of the API that arrived at `at`.
+template <class T>
+Part<T> PartAt(double at, T value, Duration interval) {
+  return {std::make_shared<const T>(std::move(value)), At(at), interval};
+}
+
+inline PiholeEvidence ApiWith(double at, const std::string& pihole, const ApiSnapshot& api) {
+  return {{"api " + pihole, At(at), At(at)}, pihole, ApiLook{ApiState::kOk, {}, std::make_shared<ApiSnapshot>(api)}};
+}
+
 inline PiholeEvidence Api(double end, const std::string& pihole, ApiState state,
                           std::optional<Blocking> blocking = {}) {
   auto snapshot = std::make_shared<ApiSnapshot>();
@@ -77,6 +92,20 @@ inline PiholeEvidence Api(double end, const std::string& pihole, ApiState state,
     snapshot->blocking = {answer, At(end), std::chrono::seconds(15)};
   }
   return {{"api " + pihole, At(end - 0.01), At(end)}, pihole, ApiLook{state, {}, snapshot}};
+}
+
+inline void Feed(Piholes& piholes, const PiholeEvidence& e) { piholes.Step(e, NowAt(Seconds(e.end - At(0)))); }
+
+// The outcome of a forecast, and its first precondition that is not met: "down upstream_remains".
+inline std::string OutcomeWithout(const PiholesSnapshot& snapshot, const std::string& gone) {
+  for (auto& forecast : Forecasts(snapshot)) {
+    if (forecast.gone != gone) continue;
+    if (forecast.after == After::kUnknown && forecast.remedy.empty()) return "no remedy: " + forecast.why;
+    for (auto& entry : forecast.preconditions)
+      if (!entry.met.IsYes()) return std::string(AfterName(forecast.after)) + " " + entry.name;
+    return std::string(AfterName(forecast.after));
+  }
+  return "no forecast";
 }
 
 // The page's lines with `text` in them.

@@ -8,12 +8,11 @@
 namespace routes_test {
 
 absl::StatusOr<PiholesOptions> Read(const std::string& more) {
-  Fields fields = Fields::FromText("c.yml", R"(
+  return PiholesFrom(R"(
 piholes:
   - {name: a, dns: 10.0.0.2, upstreams: [9.9.9.9]}
   - {name: b, dns: 10.0.0.3, upstreams: [9.9.9.9]}
 )" + more);
-  return ReadPiholes(fields);
 }
 
 constexpr char kRoute[] = "routes: {vip: 10.0.0.53}";
@@ -43,16 +42,7 @@ class Routes : public testing::Test {
     return ValueOf(piholes_, at_, "ha_service_up{service=\"" + service + "\",scope=\"" + scope + "\"}");
   }
 
-  // The outcome, and the first precondition that is not met: "unknown route_moves".
-  std::string Without(const std::string& gone) const {
-    for (auto& forecast : Forecasts(piholes_.Snapshot(NowAt(at_)))) {
-      if (forecast.gone != gone) continue;
-      for (auto& entry : forecast.preconditions)
-        if (!entry.met.IsYes()) return std::string(AfterName(forecast.after)) + " " + entry.name;
-      return std::string(AfterName(forecast.after));
-    }
-    return "no forecast";
-  }
+  std::string Without(const std::string& gone) const { return OutcomeWithout(piholes_.Snapshot(NowAt(at_)), gone); }
 
   Piholes piholes_{Read(kRoute).value()};
   std::map<std::string, Outcomes> outcomes_;

@@ -21,11 +21,10 @@ struct Scene {
       : piholes(WithUpstream(ThreePiholes(names))) {
     for (double at : {0, 15, 16, 17})
       for (auto& name : names) {
-        Feed(Dns(at, name, at > 0 && name == "a" ? outcomes : Outcomes()));
-        Feed(Api(at + 0.5, name, at > 0 && name == "a" ? api : ApiState::kOk, Blocking::kEnabled));
+        Feed(piholes, Dns(at, name, at > 0 && name == "a" ? outcomes : Outcomes()));
+        Feed(piholes, Api(at + 0.5, name, at > 0 && name == "a" ? api : ApiState::kOk, Blocking::kEnabled));
       }
   }
-  void Feed(const PiholeEvidence& e) { piholes.Step(e, NowAt(Seconds(e.end - At(0)))); }
   Report Seen() const { return StatusReport(piholes.Snapshot(NowAt(18))); }
 };
 
@@ -52,7 +51,7 @@ TEST(PiholesReport, ReportsWhyOneIsDown) {
 
 TEST(PiholesReport, GivesAdviceForEachCause) {
   Scene scene(Each(kTimeout), ApiState::kTimeout);
-  for (double at : {15.2, 16.2, 17.2}) scene.Feed(Dns(at, "b", {{"uncached", kTimeout}}));
+  for (double at : {15.2, 16.2, 17.2}) Feed(scene.piholes, Dns(at, "b", {{"uncached", kTimeout}}));
   const ReportCard now = scene.Seen().now;
   EXPECT_EQ(now.title, "DNS is up, but a and b are not healthy");
   EXPECT_EQ(now.lead, "Clients of a wait for a timeout on each query before they try another Pi-hole.");
@@ -79,7 +78,7 @@ TEST(PiholesReport, GroupsManyPiholesByReason) {
   EXPECT_EQ(RowOf(well.next, "If one fails"), "The others still resolve and block.");
   Scene scene({}, ApiState::kOk, names);
   for (double at : {18, 19, 20, 21})
-    for (auto& name : names) scene.Feed(Dns(at, name, Each(kTimeout)));
+    for (auto& name : names) Feed(scene.piholes, Dns(at, name, Each(kTimeout)));
   const ReportCard down = StatusReport(scene.piholes.Snapshot(NowAt(22))).now;
   EXPECT_EQ(down.grade, Grade::kDown);
   EXPECT_LE(down.rows.size(), 4u);

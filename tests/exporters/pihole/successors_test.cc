@@ -10,11 +10,6 @@ using namespace std::chrono_literals;
 using testing::Contains;
 using testing::HasSubstr;
 
-template <class T>
-Part<T> PartOf(T value, Duration interval) {
-  return {std::make_shared<const T>(std::move(value)), At(0), interval};
-}
-
 struct Server {
   PiholeSettings settings = {};  // Those that differ from a new installation's.
   ItemTexts entries = {};
@@ -31,8 +26,7 @@ PiholesSnapshot SnapshotOf(const std::vector<Server>& servers, double seconds = 
     const std::string address = server.address.empty() ? "10.0.0." + std::to_string(names.size()) : server.address;
     yaml += "- {name: " + names.back() + ", dns: " + address + ", upstreams: [9.9.9.9]}\n";
   }
-  Fields fields = Fields::FromText("c.yml", yaml);
-  Piholes piholes(ReadPiholes(fields).value());
+  Piholes piholes(PiholesFrom(yaml).value());
   for (std::size_t i = 0; i < servers.size(); ++i) {
     Server server = servers[i];
     server.settings.insert(
@@ -40,11 +34,11 @@ PiholesSnapshot SnapshotOf(const std::vector<Server>& servers, double seconds = 
     server.entries.insert({{"lists", {"ads"}}, {"dns_hosts", {}}});
     QuerySummary summary;
     summary.gravity_domains = server.names;
-    auto api = std::make_shared<ApiSnapshot>();
-    api->settings = PartOf(server.settings, 5min);
-    api->config = PartOf(FingerprintsOf(server.entries), 5min);
-    api->summary = PartOf(summary, 15s);
-    piholes.Step({{"api", At(0), At(0)}, names[i], ApiLook{ApiState::kOk, {}, api}}, NowAt(0));
+    ApiSnapshot api;
+    api.settings = PartAt(0, server.settings, 5min);
+    api.config = PartAt(0, FingerprintsOf(server.entries), 5min);
+    api.summary = PartAt(0, summary, 15s);
+    Feed(piholes, ApiWith(0, names[i], api));
   }
   if (!holder.empty()) names.push_back("vip");
   for (const double at : {seconds, seconds + 1}) {

@@ -6,10 +6,6 @@
 
 namespace verdict_facts_test {
 
-void Feed(Piholes& piholes, const PiholeEvidence& e) {
-  piholes.Step(e, {e.end, kOrigin + Seconds(e.end - At(0))});
-}
-
 // A SID is a key: it is not for another host.
 TEST(PiholesFacts, KeepsASeatForItsHostAlone) {
   auto options = ThreePiholes({"a"});

@@ -10,10 +10,6 @@ namespace verdict_test {
 
 using enum ProbeOutcome;
 
-void Feed(Piholes& piholes, const PiholeEvidence& e) {
-  piholes.Step(e, {e.end, kOrigin + Seconds(e.end - At(0))});
-}
-
 std::string Up(const Piholes& piholes, double at, const std::string& scope) {
   return ValueOf(piholes, at, "ha_service_up{service=\"dns\",scope=\"" + scope + "\"}");
 }

@@ -11,11 +11,6 @@ namespace warnings_test {
 
 using namespace std::chrono_literals;
 
-template <class T>
-Part<T> PartOf(T value, double at, Duration interval) {
-  return {std::make_shared<const T>(std::move(value)), At(at), interval};
-}
-
 MessagesAnswer Message(const std::string& type, const std::string& text, double at) {
   const std::string time = std::to_string(static_cast<long long>(kOrigin + at));
   const auto json = Json::Parse(R"({"messages": [{"timestamp": )" + time + R"(, "type": ")" + type +
@@ -34,18 +29,14 @@ class FtlWarnings : public testing::Test {
 
   void Run(double seconds) {
     for (const double end = at_ + seconds; at_ < end; at_ += 15) {
-      auto api = std::make_shared<ApiSnapshot>();
-      api->messages = PartOf(messages_, at_, 60s);
-      api->lists = PartOf(lists_, at_, 60s);
-      api->summary = PartOf(summary_, at_, 15s);
-      if (follower_.Due(messages_))
-        limited_ = PartOf(follower_
-                              .Poll(
-                                  messages_, [&](auto& path) { return Respond(path); }, At(at_))
-                              .value(),
-                          at_, 15s);
-      api->limited = limited_;
-      piholes_.Step({{"api a", At(at_), At(at_)}, "a", ApiLook{ApiState::kOk, {}, api}}, NowAt(at_));
+      const auto get = [&](const std::string& path) { return Respond(path); };
+      if (follower_.Due(messages_)) limited_ = PartAt(at_, follower_.Poll(messages_, get, At(at_)).value(), 15s);
+      ApiSnapshot api;
+      api.messages = PartAt(at_, messages_, 60s);
+      api.lists = PartAt(at_, lists_, 60s);
+      api.summary = PartAt(at_, summary_, 15s);
+      api.limited = limited_;
+      Feed(piholes_, ApiWith(at_, "a", api));
       piholes_.Step(Dns(at_ + 1, "a", outcomes_), NowAt(at_ + 1.1));
     }
   }
