@@ -106,7 +106,7 @@ TEST(PiholeState, Matrix) {
     seen.insert(said);
     ++i;
   }
-  seen.insert("rate_limited");  // It comes from FTL's warnings, not from these facts: see warnings_test.cc.
+  seen.insert("rate_limited");  // It comes from FTL's warnings, not from these facts: see degradation_test.cc.
   for (auto state : kPiholeStates) EXPECT_TRUE(seen.count(state)) << state;
 }
 
