@@ -15,6 +15,7 @@
 #include "common/app/installation.h"
 #include "common/app/running.h"
 #include "common/app/self.h"
+#include "common/app/service_manager.h"
 #include "common/app/web_guard.h"
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/http_proxy.h"

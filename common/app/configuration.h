@@ -1,7 +1,5 @@
 #pragma once
 #include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
 #include "common/app/app.h"
@@ -29,10 +27,3 @@ std::string GivenList(const std::string& key, const std::string& variable, const
 // Returns `{a: 1, b: 2}` without the empty entries. With a key it returns `key: {...}`, or "" if no entry remains.
 std::string MapOf(const std::vector<std::string>& entries);
 std::string MapOf(const std::string& key, const std::vector<std::string>& entries);
-
-// Parses a file such as /etc/default/NAME as systemd does, with comments, quotes and continuation lines.
-std::vector<std::pair<std::string, std::string>> ReadAssignments(std::string_view text);
-
-// Lets root's --check-config see what the service sees, which may be less. If the systemd unit `program` reads `file`,
-// this adopts the unit's variables, user and groups, and returns a message that says so. Otherwise it returns "".
-std::string BecomeService(const std::string& program, const std::string& file);

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <map>
 
+#include "common/app/service_manager.h"
 #include "tests/common/exporting.h"
 
 namespace configuration_test {
