@@ -9,14 +9,13 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "common/app/check.h"
 #include "common/app/configuration.h"
 #include "common/app/flags.h"
 #include "common/app/installation.h"
 #include "common/app/running.h"
 #include "common/app/self.h"
 #include "common/app/service_manager.h"
-#include "common/app/web_guard.h"
+#include "common/app/web_config.h"
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/http_proxy.h"
 #include "common/log.h"

@@ -1,5 +1,3 @@
-#include "common/app/check.h"
-
 #include <algorithm>
 #include <atomic>
 #include <cstdio>

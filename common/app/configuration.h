@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "common/app/app.h"
+#include "common/endpoint/machines.h"
 
 // An exporter's configuration comes from --config.file, or else from environment variables, as is usual for a
 // container. Without either, it monitors the servers on its own host.
@@ -11,6 +12,21 @@
 absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file);
 // Returns the name of the configuration for the log.
 std::string ConfigurationName(const Exporter& exporter, const std::string& file);
+
+// Implements --check-config. It prints the errors of the configuration, or else one line for each target. With
+// `connect` it also polls every target, including those that it discovers, and prints the result and the gaps
+// in coverage. Returns the exit code: 1 if the file is invalid or a target fails, and otherwise 0.
+int CheckConfig(const Exporter& exporter, const std::string& file, bool connect);
+
+// The top-level keys that the forecasts of every exporter share.
+struct SharedKeys {
+  std::vector<DeclaredMachine> machines;
+  std::vector<std::string> accepted_differences;
+};
+
+SharedKeys ReadSharedKeys(Fields& config);
+// Puts them in force for the whole process, once the rest of the configuration is known to be valid.
+void ApplySharedKeys(SharedKeys keys);
 
 // The following functions build YAML for Exporter::from_variables. They omit variables that are unset or empty.
 bool IsSet(const std::string& variable);

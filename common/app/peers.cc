@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/app/configuration.h"
-#include "common/app/shared_keys.h"
 #include "common/config/server.h"
 #include "common/http/client.h"
 #include "common/system/errors.h"

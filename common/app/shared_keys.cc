@@ -1,4 +1,4 @@
-#include "common/app/shared_keys.h"
+#include "common/app/configuration.h"
 
 #include <set>
 

@@ -1,5 +1,3 @@
-#include "common/app/web_guard.h"
-
 #include <crypt.h>
 
 #include <algorithm>

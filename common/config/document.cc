@@ -12,7 +12,6 @@
 #include "yaml-cpp/parser.h"
 
 #include "common/config/document.h"
-#include "common/config/hints.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"

@@ -80,4 +80,14 @@ std::string DurationText(Duration d);
 // " (did you mean 'x'?)" for the known word that is nearest to `word`, "" if none is near.
 std::string DidYouMean(std::string_view word, const std::set<std::string, std::less<>>& known);
 
+// hints.cc finds typing errors in the text of a file, which the parser overlooks or describes badly. Lines count from 1.
+
+// Whether a quote begins at `offset` in that line, and is not closed before the next key or item. The parser would take
+// all that follows for its value, up to the next quote.
+bool HasOpenQuote(const std::vector<std::string_view>& lines, int line, std::size_t offset);
+
+// Returns what the parser's message leaves out, in parentheses, or "": what an editor does not show, up to line `last`,
+// or a value in it or in the line before it that means something else to YAML.
+std::string Hint(const std::vector<std::string_view>& lines, int last);
+
 }  // namespace config_internal

@@ -1,5 +1,3 @@
-#include "common/config/hints.h"
-
 #include <algorithm>
 
 #include "common/config/document.h"

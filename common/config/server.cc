@@ -1,6 +1,6 @@
 #include "common/config/server.h"
 
-#include "common/http/url.h"
+#include "common/http/client.h"
 #include "common/text/strings.h"
 
 namespace {

@@ -97,3 +97,7 @@ absl::StatusOr<HttpReply> HttpClient::Finish(const Deadline& deadline) {
   if (!ended && options_.http2) handle_->addresses.clear();
   return reply;
 }
+
+bool IsRequestable(const std::string& url, const std::string& server_name) {
+  return ParseHttpUrl(url, server_name).ok();
+}

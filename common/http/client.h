@@ -120,3 +120,6 @@ class HttpClient {
   bool connected_ = false;
   HttpTrace trace_;
 };
+
+// Whether the HTTP client can request `url`. It is decided by the parser that the client itself uses.
+bool IsRequestable(const std::string& url, const std::string& server_name = "");

@@ -1,4 +1,4 @@
-#include "common/pages/forecast_page.h"
+#include "common/pages/report_page.h"
 
 #include <algorithm>
 

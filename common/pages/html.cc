@@ -1,6 +1,5 @@
 #include "common/pages/html.h"
 
-#include "common/pages/page_script.h"
 #include "common/sha256.h"
 #include "common/text/base64.h"
 

@@ -5,6 +5,8 @@
 // The frame of all pages of an exporter: their style, one small script (page.js), and a policy under which a browser
 // loads and runs nothing else, whatever a name from outside contains.
 
+extern const std::string_view kPageScript;  // The text of page.js.
+
 // Escapes a text, so that a browser shows it literally.
 std::string EscapeHtml(std::string_view text);
 

@@ -7,7 +7,6 @@
 #include "absl/strings/str_format.h"
 
 #include "common/forecast/next_failure.h"
-#include "common/pages/forecast_page.h"
 #include "common/pages/html.h"
 #include "common/pages/report_parts.h"
 #include "common/text/quantity.h"

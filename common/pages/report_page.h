@@ -23,3 +23,9 @@ struct ExporterState {
 
 // A `paused` page does not reload itself.
 std::string ReportPage(const std::vector<Report>& reports, const ExporterState& exporter, bool paused, const Now& now);
+
+// The table of forecasts on the status page, worst first. It is collapsed because it rarely changes.
+std::string ForecastsHtml(const Report& report, const Now& now);
+
+// The page "/?explain", which lists the preconditions of every forecast. They are too many for the status page.
+std::string ChecklistPage(const std::vector<Report>& reports, const ExporterState& exporter, const Now& now);

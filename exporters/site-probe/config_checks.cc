@@ -6,7 +6,7 @@
 
 #include "common/config/server.h"
 #include "common/dns/message.h"
-#include "common/http/url.h"
+#include "common/http/client.h"
 #include "common/net/net.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"

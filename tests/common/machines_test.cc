@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/app/shared_keys.h"
+#include "common/app/configuration.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
 

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "common/forecast/next_failure.h"
-#include "common/pages/forecast_page.h"
 
 namespace report_page_test {
 

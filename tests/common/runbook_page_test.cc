@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "common/pages/html.h"
-#include "common/pages/page_script.h"
 #include "common/pages/runbooks.h"
 #include "common/sha256.h"
 #include "common/text/base64.h"

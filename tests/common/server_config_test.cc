@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/config/server.h"
-#include "common/http/url.h"
+#include "common/http/client.h"
 
 namespace server_config_test {
 
