@@ -1,10 +1,8 @@
 #include "common/app/installation.h"
 
-#include <unistd.h>
-
-#include <climits>
 #include <fstream>
 
+#include "common/endpoint/machines.h"
 #include "common/guarded.h"
 #include "common/sha256.h"
 
@@ -29,10 +27,7 @@ std::string InstallationId() {
 void SetInstallationId(const std::string& address) {
   std::string machine;
   std::getline(std::ifstream("/etc/machine-id"), machine);
-  if (machine.size() != 32) {           // The file may be missing, or contain "uninitialized".
-    char name[HOST_NAME_MAX + 1] = "";  // A container has no ID, but keeps its name at a restart.
-    gethostname(name, sizeof name - 1);
-    machine = name;
-  }
+  // The file may be missing, or contain "uninitialized". A container has no ID, but keeps its name at a restart.
+  if (machine.size() != 32) machine = HostName();
   own_id.With([&](std::string& id) { id = InstallationIdOf(machine, address); });
 }

@@ -9,9 +9,7 @@ namespace {
 
 constexpr char kStillDiscovering[] = "starting: the exporter is still discovering its targets";
 
-HttpResponse ErrorResponse(int code, std::string_view reason) {
-  return {code, "text/plain; charset=utf-8", std::string(reason) + "\n"};
-}
+HttpResponse ErrorResponse(int code, std::string_view reason) { return TextResponse(code, std::string(reason) + "\n"); }
 
 // Prometheus builds a URL from this text, so it must be a host with an optional port, and nothing else.
 bool IsHostAndOptionalPort(const std::string& text) {

@@ -47,9 +47,9 @@ constexpr std::string_view kPaths[] = {"/",        "/-/healthy", "/-/ready",    
 constexpr double kOldNewsSeconds = 86'400;  // files that are found tell of long ago
 constexpr std::string_view kRunbooks = "/runbooks/";
 
-HttpResponse Text(int code, std::string body) { return {code, "text/plain; charset=utf-8", body}; }
+HttpResponse HtmlResponse(std::string page) { return {200, "text/html; charset=utf-8", std::move(page), PageHeaders()}; }
 HttpResponse OnlyBy(const std::string& methods) {
-  return {405, "text/plain; charset=utf-8", "use " + methods + "\n", "Allow: " + methods + "\r\n"};
+  return TextResponse(405, "use " + methods + "\n", "Allow: " + methods + "\r\n");
 }
 
 Deadline ScrapeDeadline(const HttpRequest& request) {
@@ -235,16 +235,16 @@ HttpResponse Running::Metrics(const HttpRequest& request) {
 }
 
 HttpResponse Running::AskReload(const HttpRequest& request) {
-  if (!options_.lifecycle) return Text(403, "start with --web.enable-lifecycle to allow this\n");
+  if (!options_.lifecycle) return TextResponse(403, "start with --web.enable-lifecycle to allow this\n");
   if (request.method != "POST") return OnlyBy("POST");
-  if (draining_) return Text(503, "draining\n");
+  if (draining_) return TextResponse(503, "draining\n");
   int mine = reload_.With([](Reload& r) { return ++r.asked; });
   Wake();
   std::string error = reload_.Await(
       Clock::now() + kReloadAtMost, [&](Reload& r) { return r.done >= mine; },
       [&](Reload& r) { return r.done >= mine ? r.error : std::string("the reload timed out"); });
-  if (error.empty()) return Text(200, "reloaded\n");
-  return Text(500, "the old configuration remains in use:\n" + error + "\n");
+  if (error.empty()) return TextResponse(200, "reloaded\n");
+  return TextResponse(500, "the old configuration remains in use:\n" + error + "\n");
 }
 
 ExporterState Running::OwnState(const Now& now) {
@@ -269,11 +269,11 @@ ExporterState Running::OwnState(const Now& now) {
 HttpResponse Running::StatusPage(const HttpRequest& request) {
   const Now now = Now::Read();
   if (request.path == "/" && request.query == "explain")
-    return {200, "text/html; charset=utf-8", ChecklistPage(scraper_.Reports(now), OwnState(now), now), PageHeaders()};
+    return HtmlResponse(ChecklistPage(scraper_.Reports(now), OwnState(now), now));
   const bool paused = request.query == "pause";
-  std::string page = request.path == "/service" ? ServicePage(scraper_.Reports(now), peers_.Known(), OwnState(now), paused, now)
-                                                : ReportPage(scraper_.Reports(now), OwnState(now), paused, now);
-  return {200, "text/html; charset=utf-8", std::move(page), PageHeaders()};
+  if (request.path == "/service")
+    return HtmlResponse(ServicePage(scraper_.Reports(now), peers_.Known(), OwnState(now), paused, now));
+  return HtmlResponse(ReportPage(scraper_.Reports(now), OwnState(now), paused, now));
 }
 
 HttpResponse Running::Route(const HttpRequest& request) {
@@ -281,19 +281,19 @@ HttpResponse Running::Route(const HttpRequest& request) {
   if (path == "/-/reload") return AskReload(request);
   if (request.method != "GET") return OnlyBy("GET, HEAD");
   if (path == options_.metrics_path)
-    return draining_ ? Text(503, "draining\n") : Metrics(request);
-  if (path == "/-/healthy" || path == "/health/live") return Text(200, "healthy\n");
+    return draining_ ? TextResponse(503, "draining\n") : Metrics(request);
+  if (path == "/-/healthy" || path == "/health/live") return TextResponse(200, "healthy\n");
   std::string phase(Phase());
   if (path == "/-/ready" || path == "/health/ready")
-    return phase == "ok" ? Text(200, "ready\n") : Text(503, phase + "\n");
+    return phase == "ok" ? TextResponse(200, "ready\n") : TextResponse(503, phase + "\n");
   if (path == "/discovery") return DiscoveryResponse(probes_, request, phase == "starting");
   if (path == "/probe")
-    return draining_ ? Text(503, "draining\n") : ProbeResponse(probes_, request, phase == "starting", ScrapeDeadline(request));
+    return draining_ ? TextResponse(503, "draining\n") : ProbeResponse(probes_, request, phase == "starting", ScrapeDeadline(request));
   if (path == "/health")
     return {phase == "ok" ? 200 : 503, "application/json",
             JsonValue(JsonObject{{"status", phase}, {"version", Version()}, {"revision", Revision()}}).text() + "\n"};
   if (path.starts_with(kRunbooks)) return RunbookResponse(path.substr(kRunbooks.size()), request.accept);
-  if (path == kRunbooks.substr(0, kRunbooks.size() - 1)) return {308, "text/plain; charset=utf-8", "", "Location: runbooks/\r\n"};
+  if (path == kRunbooks.substr(0, kRunbooks.size() - 1)) return TextResponse(308, "", "Location: runbooks/\r\n");
   if (path == "/report") {
     const Now now = Now::Read();
     std::vector<Report> reports = scraper_.Reports(now);
@@ -301,7 +301,7 @@ HttpResponse Running::Route(const HttpRequest& request) {
     return {200, "application/json", ReportJson(reports, OwnState(now), now)};
   }
   if (path == "/" || path == "/service") return StatusPage(request);
-  return Text(404, "not found\n");
+  return TextResponse(404, "not found\n");
 }
 
 HttpResponse Running::Answer(const HttpRequest& request) {

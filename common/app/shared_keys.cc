@@ -4,7 +4,6 @@
 
 #include "common/forecast/differences.h"
 #include "common/net/net.h"
-#include "common/pages/report_json.h"
 
 namespace {
 

@@ -129,9 +129,9 @@ HttpResponse WebGuard::Answer(const HttpRequest& request, const HttpServer::Hand
   const auto config = state_->Newest();
   HttpResponse response;
   if (!state_->HasToken(*config))
-    response = {429, "text/plain; charset=utf-8", "too many requests\n"};
+    response = TextResponse(429, "too many requests\n");
   else if (!state_->IsAuthorized(*config, request.authorization))
-    response = {401, "text/plain; charset=utf-8", "unauthorized\n", "WWW-Authenticate: Basic\r\n"};
+    response = TextResponse(401, "unauthorized\n", "WWW-Authenticate: Basic\r\n");
   else
     response = handler(request);
   response.headers += config->headers;

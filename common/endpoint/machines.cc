@@ -1,5 +1,7 @@
 #include "common/endpoint/machines.h"
 
+#include <unistd.h>
+
 #include <map>
 #include <memory>
 
@@ -54,4 +56,9 @@ std::string MachineOf(std::string_view host) {
   const std::string normal_host = NormalHost(host);
   const auto machine = MachineAt(normal_host);
   return machine ? machine->name : normal_host;
+}
+
+std::string HostName() {
+  char name[256] = "";
+  return gethostname(name, sizeof name - 1) == 0 ? name : "";
 }

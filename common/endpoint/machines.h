@@ -24,3 +24,6 @@ std::string NormalHost(std::string_view host);
 
 // Returns the name of the declared machine, or else the normal host. Compare machines only by this name.
 std::string MachineOf(std::string_view host);
+
+// The name of the host that this program runs on, or "" if it is unknown.
+std::string HostName();

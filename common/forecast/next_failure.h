@@ -14,6 +14,11 @@ SurvivalCard CardTitled(Survival survival, std::string title, CardRows rows = {}
 // A service survives a failure if it needs no manual action afterwards.
 Survival SurvivalAfter(After after);
 
+// The reason for a forecast, followed by what would settle it if it is unknown.
+inline std::string WhyAndRemedy(const Forecast& forecast) {
+  return forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy;
+}
+
 // Summarizes the forecasts of a service that is up: would it survive the next failure? `holder` is the part with the
 // active role, and `called` its name on the page. `loss` returns a sentence about the writes that a failover would
 // lose.

@@ -162,7 +162,7 @@ void Serve(mg_connection* connection, const HttpServer::Handler& handler, KeepAl
   if (info.content_length != 0 && !DiscardBody(connection, info.content_length)) stay = false;
   bool head = request.method == "HEAD";
   if (head) request.method = "GET";
-  HttpResponse response{500, "text/plain; charset=utf-8", "internal error: see the exporter's log\n"};
+  HttpResponse response = TextResponse(500, "internal error: see the exporter's log\n");
   Contain("serving a request", [&] { response = handler(request); }).IgnoreError();
   const bool gzip = AcceptsGzip(request.accept_encoding) && Compress(response);
   if (!stay) mg_disable_connection_keep_alive(connection);

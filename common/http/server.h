@@ -26,6 +26,10 @@ struct HttpResponse {
   TextPieces pieces = nullptr;  // If it is set, it replaces `body`.
 };
 
+inline HttpResponse TextResponse(int code, std::string body, std::string headers = "") {
+  return {.code = code, .body = std::move(body), .headers = std::move(headers)};
+}
+
 // Serves its listening sockets with civetweb, reduced to one entrance (begin_request), so that none
 // of its file, CGI, WebDAV or websocket code can be reached. TCP_DEFER_ACCEPT keeps connections
 // that say nothing away from the 104 threads. Up to 64 KiB of a request's body are read and ignored;

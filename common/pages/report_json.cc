@@ -1,7 +1,5 @@
 #include "common/pages/report_json.h"
 
-#include <unistd.h>
-
 #include <random>
 
 #include "absl/strings/str_format.h"
@@ -121,11 +119,6 @@ Machines MachinesOf(const std::vector<Report>& reports) {
         machines[forecast.gone] = *std::move(addresses);
     }
   return machines;
-}
-
-std::string HostName() {
-  char name[256] = "";
-  return gethostname(name, sizeof name - 1) == 0 ? name : "";
 }
 
 const std::string& ProcessId() {

@@ -28,6 +28,5 @@ JsonObject ForecastJson(const Forecast& forecast);
 
 // The addresses of the machines that forecasts name, as far as they are declared or resolve without delay.
 Machines MachinesOf(const std::vector<Report>& reports);
-std::string HostName();
 // A random ID of this process. An exporter that finds it in a response has polled itself.
 const std::string& ProcessId();

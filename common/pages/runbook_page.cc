@@ -155,7 +155,7 @@ HttpResponse RunbookResponse(std::string_view name, std::string_view accept) {
   if (name.empty()) {
     std::string list;
     for (auto each : RunbookNames()) list += std::string(each) + "\n";
-    return {200, "text/plain; charset=utf-8", list};
+    return TextResponse(200, list);
   }
   const std::string_view text = Runbook(name);
   const std::string up = IsProcedure(name) ? "../" : "";
@@ -163,7 +163,7 @@ HttpResponse RunbookResponse(std::string_view name, std::string_view accept) {
     return Html(Page("There is no such runbook", up,
                      "<h1>There is no such runbook</h1>\n<p>This version has no runbook with that name.</p>\n"),
                 404);
-  if (text.empty()) return {404, "text/plain; charset=utf-8", "there is no such runbook\n"};
-  if (!wants_html) return {200, "text/plain; charset=utf-8", std::string(text)};
+  if (text.empty()) return TextResponse(404, "there is no such runbook\n");
+  if (!wants_html) return TextResponse(200, std::string(text));
   return Html(Page(TitleOf(text), up, HtmlOf(text, std::string(name), up)));
 }

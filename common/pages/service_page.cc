@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/endpoint/machines.h"
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
 #include "common/pages/report_json.h"

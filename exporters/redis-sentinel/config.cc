@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/config/server.h"
+#include "common/endpoint/machines.h"
 #include "common/text/strings.h"
 #include "exporters/redis-sentinel/answer_text.h"
 
@@ -226,9 +227,7 @@ void RefuseConfusion(std::vector<Fields>& items, const std::vector<DeploymentCon
 
 CanaryOptions ReadCanary(Fields canary) {
   CanaryOptions o;
-  char host[256] = "";
-  gethostname(host, sizeof host - 1);
-  o.key = "ha-canary:" + canary.String("name", host);
+  o.key = "ha-canary:" + canary.String("name", HostName());
   o.interval = canary.Time("interval", 1s, 100ms, 1h);
   if (!canary.Bool("enabled", false)) o.interval = 0s;
   return o;

@@ -139,8 +139,7 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Pihol
     if (forecast.by != "part" || std::count(filtering.begin(), filtering.end(), forecast.gone) == 0) continue;
     worst = std::max(worst, forecast.after);
     if (many && forecast.after <= After::kTakesOver) continue;
-    rows.emplace_back("If " + forecast.gone + " fails",
-                      forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy);
+    rows.emplace_back("If " + forecast.gone + " fails", WhyAndRemedy(forecast));
   }
   if (rows.empty()) rows = {{"If one fails", "The others still resolve and block."}};
   return CardFor(SurvivalAfter(worst), rows);

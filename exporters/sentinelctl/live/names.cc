@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "common/endpoint/machines.h"
 #include "common/net/net.h"
 
 namespace sentinelctl {
@@ -16,7 +17,7 @@ namespace {
 std::set<std::string> OwnNames() {
   char text[NI_MAXHOST] = "";
   std::set<std::string> names = {"localhost"};
-  if (gethostname(text, sizeof text - 1) == 0) names.insert(text);
+  if (const std::string host = HostName(); !host.empty()) names.insert(host);
   ifaddrs* all = nullptr;
   if (getifaddrs(&all) != 0) return names;
   for (ifaddrs* one = all; one != nullptr; one = one->ifa_next) {

@@ -49,8 +49,7 @@ std::string SurvivalText(const Report& service) {
   if (!WouldSurvive(service)) return title + (service.now.grade == Grade::kGood ? CardRowsText(service.next) : "");
   if (SurvivalOf(service) == Result::kYes) return "";
   const Forecast& unknown = *FirstUnknownForecast(service);
-  return title + kIndent + "If " + unknown.gone + " fails: " + unknown.why + (unknown.remedy.empty() ? "" : " ") +
-         unknown.remedy + "\n";
+  return title + kIndent + "If " + unknown.gone + " fails: " + WhyAndRemedy(unknown) + "\n";
 }
 
 }  // namespace

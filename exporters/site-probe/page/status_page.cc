@@ -15,8 +15,7 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Sites
   const auto found =
       std::ranges::find_if(forecasts, [&](auto& each) { return each.by == "site" && each.gone == site; });
   const Forecast& forecast = forecasts.at(found - forecasts.begin());
-  const std::string impact = forecast.remedy.empty() ? forecast.why : forecast.why + " " + forecast.remedy;
-  return CardFor(SurvivalAfter(forecast.after), {{"If site " + site + " fails", impact}});
+  return CardFor(SurvivalAfter(forecast.after), {{"If site " + site + " fails", WhyAndRemedy(forecast)}});
 }
 
 std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
