@@ -44,9 +44,7 @@ std::string ChecklistHtml(const Forecast& forecast) {
   const std::vector<std::string> columns = {"Precondition", "State", "Evidence", "Age"};
   const std::string failure = forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
   std::string html = "<section>" + Tag("h2", forecast.service + " " + forecast.scope + ": if " + failure + " fails") +
-                     Tag("p", forecast.why) + "<table><thead><tr>";
-  for (const std::string& column : columns) html += Tag("th scope=col", column);
-  html += "</tr></thead><tbody>\n";
+                     Tag("p", forecast.why) + TableBegin(columns);
   for (const Precondition& entry : forecast.preconditions)
     html += CellsHtml({{entry.name},
                        {std::string(StateName(entry)), !entry.met.IsYes()},
@@ -68,8 +66,7 @@ std::string ForecastsHtml(const Report& report, const Now& now) {
                                    : absl::StrFormat("What if one of these %d fails? ", report.forecasts.size());
   std::string html = "<details id=\"forecasts " + TextHtml(report.name) + "\">" +
                      Tag("summary", question + ForecastsSummary(report.forecasts)) +
-                     "<table><thead><tr><th scope=col>If this fails</th><th scope=col>Impact</th>"
-                     "<th scope=col>Downtime</th><th scope=col>Data loss</th></tr></thead><tbody>\n";
+                     TableBegin({"If this fails", "Impact", "Downtime", "Data loss"});
   for (const Forecast* forecast : WorstForecastsFirst(report)) {
     const char* extent = forecast->by == "machine" ? "the whole machine"
                          : forecast->by == "site"  ? "the whole site"

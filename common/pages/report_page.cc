@@ -21,16 +21,13 @@ constexpr double kDaySeconds = 86400, kMinutes = 1440;
 constexpr double kIdleSeconds = 120;  // A target that skips a few polls is not idle yet.
 
 std::string TableHtml(const ReportTable& table) {
-  std::string head = "\n<table><thead><tr>";
-  for (auto& column : table.columns) head += Tag("th scope=col", column);
   std::vector<HtmlItem> rows;
   for (auto& row : table.rows)
     if (!row.empty())
       rows.push_back(
           {CellsHtml(row, table.columns), std::any_of(row.begin(), row.end(), [](auto& cell) { return cell.bad; })});
-  std::string out =
-      "<section>" + Tag("h2", table.title) +
-      ItemsHtml(std::move(rows), "more " + table.title, head + "</tr></thead><tbody>\n", "</tbody></table>\n");
+  std::string out = "<section>" + Tag("h2", table.title) +
+                    ItemsHtml(std::move(rows), "more " + table.title, TableBegin(table.columns), kTableEnd);
   if (!table.note.empty()) out += "<p>" + Tag("small", table.note) + "</p>\n";
   return out + "</section>\n";
 }
@@ -173,7 +170,7 @@ std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<st
                ""};
   NameFailedMachine(reports, worst, summary);
   return CardHtml(summary, "h1") + "<section>" + Tag("h2", "All " + worst.all) +
-         ItemsHtml(std::move(lines), "more reports", "\n<table><tbody>\n", "</tbody></table>\n") + "</section>\n";
+         ItemsHtml(std::move(lines), "more reports", "<table><tbody>\n", kTableEnd) + "</section>\n";
 }
 
 // Healthy reports are collapsed, and many of them share one section. The card of the worst one heads the page.
@@ -226,11 +223,9 @@ std::string ConnectionsHtml(const std::vector<TargetState>& targets, const Now& 
                                     : absl::StrFormat("%d of %d connections are ok", ok, known);
   if (known == 1) summary = ok == 1 ? "1 connection is ok" : "1 connection is failing";
   if (known < targets.size()) summary += absl::StrFormat(", %d not polled yet", targets.size() - known);
-  const std::string head =
-      "<table><thead><tr><th scope=col>Connection</th><th scope=col>To</th><th scope=col>State</th>"
-      "<th scope=col>Last success</th></tr></thead><tbody>";
-  return (open.empty() ? "" : head + open + "</tbody></table>\n") + "<details id=connections>" +
-         Tag("summary", summary) + head + collapsed + "</tbody></table></details>\n";
+  const std::string head = TableBegin({"Connection", "To", "State", "Last success"});
+  return (open.empty() ? "" : head + open + kTableEnd) + "<details id=connections>" + Tag("summary", summary) + head +
+         collapsed + "</tbody></table></details>\n";
 }
 
 std::string ExporterHtml(const ExporterState& exporter, const Now& now) {
@@ -251,12 +246,11 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   const std::vector<Report>& shown = reports.empty() ? kNothing : reports;
   const std::vector<std::size_t> worst_first = WorstFirst(shown);
   const ReportCard& first = shown[worst_first[0]].now;
-  std::string page = PageHead(first.title, (paused ? "" : "<meta http-equiv=refresh content=15>\n") +
-                                               ("<link rel=icon href=\"" + IconUrl(first.grade) + "\">\n")) +
-                     "<body>\n<header>" + Tag("b", exporter.program) + "<span>UTC " + TimeHtml(now.unix_seconds, now) +
-                     "</span>" + (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +
+  std::string page = LivePageHead(first, paused) + "<body>\n<header>" + Tag("b", exporter.program) + "<span>UTC " +
+                     TimeHtml(now.unix_seconds, now) + "</span>" +
+                     (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +
                      (exporter.troubles.empty() ? "" : "<a href=\"#exporter\">Exporter problem</a>") +
-                     (paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>") + "</header>\n<main>\n";
+                     PauseLink(paused) + "</header>\n<main>\n";
   return page + ReportsHtml(shown, worst_first, now) + ExporterHtml(exporter, now) + "</main>\n<footer>" +
          Tag("span", exporter.program + " " + exporter.version) + "<a href=\"" + TextHtml(exporter.metrics_path) +
          "\">Metrics</a><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();

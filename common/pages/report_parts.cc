@@ -64,6 +64,17 @@ std::string NameHtml(std::string_view name) {
   return out;
 }
 
+// Each grade has its own shape: a disc, a triangle, a square or a bar.
+std::string IconUrl(Grade grade) {
+  const char* shape = grade == Grade::kGood   ? "1a7f37' d='M0 4a4 4 0 0 0 8 0a4 4 0 0 0-8 0"
+                      : grade == Grade::kWarn ? "b87900' d='M4 0l4 8H0"
+                      : grade == Grade::kDown ? "c4261d' d='M0 0h8v8H0"
+                                              : "66737f' d='M0 3h8v2H0";
+  const std::string svg =
+      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'><path fill='#" + std::string(shape) + "'/></svg>";
+  return "data:image/svg+xml," + PercentEncoded(svg, "='/");
+}
+
 }  // namespace
 
 std::string TextHtml(std::string_view text) { return EscapeHtml(Abbreviate(text, kMaxTextBytes)); }
@@ -87,14 +98,20 @@ std::string TimeHtml(double unix_seconds, const Now& now) {
   return "<time datetime=" + UtcText(unix_seconds, "%FT%TZ") + ">" + TextHtml(ClockText(unix_seconds, now)) + "</time>";
 }
 
-std::string CardHtml(const ReportCard& card, const std::string& heading) {
+std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html) {
   const std::string grade = card.grade == Grade::kGood ? "" : " " + std::string(GradeName(card.grade));
   std::string out = "<section class=\"card" + grade + "\">\n" + Tag(heading, card.title) + "\n";
   if (!card.lead.empty()) out += Tag("p class=lead", card.lead) + "\n";
   out += RowsHtml(card.rows);
   if (!card.runbook.empty())
     out += "<a class=go href=\"" + RunbookUrl(card.runbook) + "\">Runbook: " + TextHtml(card.runbook) + "</a>\n";
-  return out + "</section>\n";
+  return out + more_html + "</section>\n";
+}
+
+std::string TableBegin(const std::vector<std::string>& columns) {
+  std::string html = "<table><thead><tr>";
+  for (const std::string& column : columns) html += Tag("th scope=col", column);
+  return html + "</tr></thead><tbody>\n";
 }
 
 std::string CellHtml(const ReportCell& cell, const std::string& column, std::size_t span) {
@@ -135,12 +152,9 @@ std::string ItemsHtml(std::vector<HtmlItem> items, const std::string& id, const 
   return out + end + (fold ? "</details>\n" : "");
 }
 
-std::string IconUrl(Grade grade) {
-  const char* shape = grade == Grade::kGood   ? "1a7f37' d='M0 4a4 4 0 0 0 8 0a4 4 0 0 0-8 0"
-                      : grade == Grade::kWarn ? "b87900' d='M4 0l4 8H0"
-                      : grade == Grade::kDown ? "c4261d' d='M0 0h8v8H0"
-                                              : "66737f' d='M0 3h8v2H0";
-  const std::string svg =
-      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'><path fill='#" + std::string(shape) + "'/></svg>";
-  return "data:image/svg+xml," + PercentEncoded(svg, "='/");
+std::string LivePageHead(const ReportCard& headline, bool paused) {
+  const std::string reload = paused ? "" : "<meta http-equiv=refresh content=15>\n";
+  return PageHead(headline.title, reload + "<link rel=icon href=\"" + IconUrl(headline.grade) + "\">\n");
 }
+
+std::string PauseLink(bool paused) { return paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>"; }

@@ -19,9 +19,12 @@ std::string UtcText(double unix_seconds, const char* format);
 // Shows a time in UTC. page.js adds the reader's local time.
 std::string TimeHtml(double unix_seconds, const Now& now);
 
-// `heading` is "h1" or "h2".
-std::string CardHtml(const ReportCard& card, const std::string& heading);
+// `heading` is "h1" or "h2". `more_html` is added at the end of the card.
+std::string CardHtml(const ReportCard& card, const std::string& heading, const std::string& more_html = "");
 
+// Everything before the first row of a table, and everything after its last one.
+std::string TableBegin(const std::vector<std::string>& columns);
+inline constexpr char kTableEnd[] = "</tbody></table>\n";
 std::string CellHtml(const ReportCell& cell, const std::string& column, std::size_t span);
 // The last cell of a short row is as wide as the rest of the table.
 std::string CellsHtml(const std::vector<ReportCell>& row, const std::vector<std::string>& columns);
@@ -34,5 +37,7 @@ struct HtmlItem {
 std::string ItemsHtml(std::vector<HtmlItem> items, const std::string& id, const std::string& begin,
                       const std::string& end);
 
-// The icon of the browser tab. Each grade has its own shape: a disc, a triangle, a square or a bar.
-std::string IconUrl(Grade grade);
+// The head of a page that reloads itself unless it is paused. The browser tab shows the title and grade of `headline`.
+std::string LivePageHead(const ReportCard& headline, bool paused);
+// The link that pauses or resumes such a page.
+std::string PauseLink(bool paused);

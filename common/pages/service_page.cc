@@ -155,10 +155,9 @@ std::string ProblemHtml(const ServiceEntry& entry, const std::string& heading) {
     card.rows.emplace_back("Runbook", card.runbook);
     card.runbook.clear();
   }
-  std::string html = CardHtml(card, heading);
-  html.insert(html.rfind("</section>"), "<a class=go href=\"" + EscapeHtml(entry.reporter.url) + "\">Status page of " +
-                                            TextHtml(entry.reporter.program) + "</a>\n");
-  return html;
+  const std::string link = "<a class=go href=\"" + EscapeHtml(entry.reporter.url) + "\">Status page of " +
+                           TextHtml(entry.reporter.program) + "</a>\n";
+  return CardHtml(card, heading, link);
 }
 
 std::string ProblemsHtml(const std::vector<ServiceEntry>& entries) {
@@ -184,9 +183,7 @@ std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
   }
   return "<section><h2>Services</h2>" +
          ItemsHtml(std::move(rows), "more services",
-                   "\n<table><thead><tr><th scope=col>Exporter</th><th scope=col>Status</th>"
-                   "<th scope=col>Would it survive the next failure?</th></tr></thead><tbody>\n",
-                   "</tbody></table>\n") +
+                   TableBegin({"Exporter", "Status", "Would it survive the next failure?"}), kTableEnd) +
          "</section>\n";
 }
 
@@ -305,11 +302,8 @@ std::string CombinedForecastsHtml(const std::vector<Reporter>& reporters) {
                                        : absl::StrFormat("%d of %s would need manual action or cannot be predicted.",
                                                          bad, Quantity(rows.size(), "failure", "failures"));
   return "<section><details id=forecasts>" + Tag("summary", "What if one machine, site or part fails? " + summary) +
-         ItemsHtml(
-             std::move(rows), "more forecasts",
-             "\n<table><thead><tr><th scope=col>If this fails</th><th scope=col>Impact</th><th scope=col>Downtime</th>"
-             "<th scope=col>Data loss</th></tr></thead><tbody>\n",
-             "</tbody></table>\n") +
+         ItemsHtml(std::move(rows), "more forecasts", TableBegin({"If this fails", "Impact", "Downtime", "Data loss"}),
+                   kTableEnd) +
          "</details></section>\n";
 }
 
@@ -321,12 +315,9 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
   const std::vector<ServiceEntry> entries = EntriesBySeverity(reporters);
   const bool has_problem = HasProblem(entries.front().report);
   const ReportCard headline = has_problem ? entries.front().report.now : NoProblemCard(reporters);
-  return PageHead(headline.title, (paused ? "" : "<meta http-equiv=refresh content=15>\n") +
-                                      ("<link rel=icon href=\"" + IconUrl(headline.grade) + "\">\n")) +
-         "<body>\n<header><b>Service overview</b><span>UTC " + TimeHtml(now.unix_seconds, now) +
-         "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
-         (paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>") + "</header>\n<main>\n" +
-         (has_problem ? ProblemsHtml(entries) : CardHtml(headline, "h1")) + MapHtml(reporters) + ServicesHtml(entries) +
-         CombinedForecastsHtml(reporters) +
+  return LivePageHead(headline, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
+         TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
+         PauseLink(paused) + "</header>\n<main>\n" + (has_problem ? ProblemsHtml(entries) : CardHtml(headline, "h1")) +
+         MapHtml(reporters) + ServicesHtml(entries) + CombinedForecastsHtml(reporters) +
          "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }
