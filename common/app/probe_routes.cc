@@ -26,10 +26,10 @@ HttpResponse DiscoveryResponse(const ProbeSet& probes, const HttpRequest& reques
   if (!IsHostAndOptionalPort(request.host)) return ErrorResponse(400, "the Host header must be HOST or HOST:PORT");
   // Prometheus keeps its targets after an error, but would drop those that an incomplete list lacks.
   if (discovering) return ErrorResponse(503, kStillDiscovering);
-  std::string targets = probes.DiscoveryJson(request.host, request.tls);
+  std::optional<std::string> targets = probes.DiscoveryJson(request.host, request.tls);
   // After a start during an outage, no member may have been discovered. Their alerts must not resolve.
-  if (targets.starts_with("[]")) return ErrorResponse(503, "the exporter knows no server that /probe could serve");
-  return {200, "application/json", std::move(targets), "Cache-Control: no-store\r\n"};
+  if (!targets) return ErrorResponse(503, "the exporter knows no server that /probe could serve");
+  return {200, "application/json", *std::move(targets), "Cache-Control: no-store\r\n"};
 }
 
 HttpResponse ProbeResponse(ProbeSet& probes, const HttpRequest& request, bool discovering, const Deadline& deadline) {

@@ -55,6 +55,11 @@ bool IsInTypographicQuotes(std::string_view text) {
   return any([&](auto quote) { return text.starts_with(quote); }) && any([&](auto quote) { return text.ends_with(quote); });
 }
 
+// An error whose message says all, so that it needs no hint.
+struct ExplainedError : YAML::ParserException {
+  using ParserException::ParserException;
+};
+
 // Builds the tree from the parser's events. Refuses by throwing the parser's own exception, which
 // ends the parse: this is also what bounds the parser's recursion.
 class YamlBuilder : public YAML::EventHandler {
@@ -75,14 +80,14 @@ class YamlBuilder : public YAML::EventHandler {
   }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto original = anchors_.find(anchor);
-    if (KeyExpected() || original == anchors_.end()) Refuse(mark, kBadAnchor);
+    if (KeyExpected() || original == anchors_.end()) throw ExplainedError(mark, kBadAnchor);
     if (std::any_of(open_.begin(), open_.end(), [&](const Level& level) { return level.node == original->second; }))
-      Refuse(mark, "an alias is not allowed inside its own anchor");
+      throw ExplainedError(mark, "an alias is not allowed inside its own anchor");
     original->second->has_alias = true;
     Put(Copy(mark, *original->second, open_.size()));
   }
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-    if (anchor != YAML::NullAnchor) Refuse(mark, kBadAnchor);
+    if (anchor != YAML::NullAnchor) throw ExplainedError(mark, kBadAnchor);
     if (KeyExpected()) Refuse(mark, "a key is missing");
     if (!open_.empty()) Put(NewNode(mark, ConfigNode::kNull, "", anchor));  // An empty document does not count.
   }
@@ -150,7 +155,7 @@ class YamlBuilder : public YAML::EventHandler {
 
   std::shared_ptr<ConfigNode> NewNode(const YAML::Mark& mark, ConfigNode::Kind kind, const std::string& tag,
                                       YAML::anchor_t anchor) {
-    if (!IsHarmlessTag(tag)) Refuse(mark, "this tag is not allowed (a value that begins with ! needs quotes)");
+    if (!IsHarmlessTag(tag)) throw ExplainedError(mark, "this tag is not allowed (a value that begins with ! needs quotes)");
     auto node = std::make_shared<ConfigNode>();
     node->kind = kind;
     node->line = mark.line + 1;
@@ -175,7 +180,7 @@ class YamlBuilder : public YAML::EventHandler {
     copied_bytes_ += original.value.size() + original.with_credentials.size();
     for (const auto& [key, entry] : original.entries) copied_bytes_ += key.size();
     if (++copied_values_ > kMaxCopiedValues || copied_bytes_ > kMaxCopiedBytes)
-      Refuse(alias, "aliases that expand to more than 200000 values or 16 MiB are not allowed");
+      throw ExplainedError(alias, "aliases that expand to more than 200000 values or 16 MiB are not allowed");
     auto copy = std::make_shared<ConfigNode>(original);
     copy->has_alias = false;
     for (auto& item : copy->items) item = Copy(alias, *item, depth + 1);
@@ -274,9 +279,8 @@ void Break(ConfigDocument& document, int line, int column, const std::string& wh
 
 // yaml-cpp names an undefined anchor in its message, and that might be a password without quotes.
 std::string Message(const YAML::Exception& e, const std::vector<std::string_view>& lines) {
-  const bool says_all = e.msg.find("not allowed") != e.msg.npos;
-  if (!says_all && (e.msg.find("anchor") != e.msg.npos || e.msg.find("alias") != e.msg.npos)) return kBadAnchor;
-  return config_internal::Printable(e.msg) + (says_all ? "" : Hint(lines, e.mark.line + 1));
+  if (e.msg.find("anchor") != e.msg.npos || e.msg.find("alias") != e.msg.npos) return kBadAnchor;
+  return config_internal::Printable(e.msg) + Hint(lines, e.mark.line + 1);
 }
 
 }  // namespace
@@ -296,6 +300,8 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
     YamlBuilder builder(*document, lines, IsUtf8(text));
     while (parser.HandleNextDocument(builder)) {
     }
+  } catch (const ExplainedError& e) {
+    Break(*document, e.mark.line + 1, e.mark.column + 1, e.msg);
   } catch (const YAML::Exception& e) {
     if (e.msg.starts_with(YAML::ErrorMsg::INVALID_UNICODE))
       if (const std::string joined = WithJoinedSurrogates(text); joined != text) return ParseConfig(file, joined, list_key);

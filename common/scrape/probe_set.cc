@@ -101,7 +101,7 @@ absl::StatusOr<ProbeSet::SharedPage> ProbeSet::Probe(const std::string& name, co
   return runner->Run(deadline);
 }
 
-std::string ProbeSet::DiscoveryJson(const std::string& address, bool tls) const {
+std::optional<std::string> ProbeSet::DiscoveryJson(const std::string& address, bool tls) const {
   JsonArray groups;
   for (auto& [name, entry] : entries_.With([](Entries& entries) { return entries; })) {
     JsonObject labels = {{"__metrics_path__", "/probe"}, {"__param_target", name}, {"instance", name}};
@@ -110,5 +110,6 @@ std::string ProbeSet::DiscoveryJson(const std::string& address, bool tls) const 
       if (!value.empty()) labels.emplace_back(label, value);
     groups.push_back(JsonObject{{"targets", JsonArray(1, JsonValue(address))}, {"labels", labels}});
   }
+  if (groups.empty()) return std::nullopt;
   return JsonValue(groups).text() + "\n";
 }

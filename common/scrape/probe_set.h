@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,8 +25,9 @@ class ProbeSet {
   absl::StatusOr<SharedPage> Probe(const std::string& name, const Deadline& deadline);
 
   // Returns the targets in the format of Prometheus' http_sd_configs. `address` is where Prometheus reaches this
-  // exporter. Without `tls` the scheme is left to the scrape job, because a proxy may add TLS.
-  std::string DiscoveryJson(const std::string& address, bool tls) const;
+  // exporter. Without `tls` the scheme is left to the scrape job, because a proxy may add TLS. Returns nothing if there
+  // is no target.
+  std::optional<std::string> DiscoveryJson(const std::string& address, bool tls) const;
 
  private:
   class Runner;
