@@ -50,10 +50,9 @@ std::string GivenSecret(const std::string& key, const std::string& variable) {
 }
 
 std::string GivenList(const std::string& key, const std::string& variable, const std::string& scheme) {
-  std::string items;
-  for (auto& item : Listed(variable))
-    items += (items.empty() ? "" : ", ") + Quoted((item.find("://") == item.npos ? scheme : "") + item);
-  return items.empty() ? "" : key + ": [" + items + "]";
+  std::vector<std::string> items;
+  for (auto& item : Listed(variable)) items.push_back(Quoted((item.find("://") == item.npos ? scheme : "") + item));
+  return items.empty() ? "" : ListOf(key, items);
 }
 
 std::string MapOf(const std::vector<std::string>& entries) {
@@ -66,6 +65,10 @@ std::string MapOf(const std::vector<std::string>& entries) {
 std::string MapOf(const std::string& key, const std::vector<std::string>& entries) {
   const std::string map = MapOf(entries);
   return map == "{}" ? "" : key + ": " + map;
+}
+
+std::string ListOf(const std::string& key, const std::vector<std::string>& items) {
+  return key + ": [" + Join(items, ", ") + "]";
 }
 
 absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file) {

@@ -43,3 +43,5 @@ std::string GivenList(const std::string& key, const std::string& variable, const
 // Returns `{a: 1, b: 2}` without the empty entries. With a key it returns `key: {...}`, or "" if no entry remains.
 std::string MapOf(const std::vector<std::string>& entries);
 std::string MapOf(const std::string& key, const std::vector<std::string>& entries);
+// Returns `key: [a, b]` for items that are YAML already.
+std::string ListOf(const std::string& key, const std::vector<std::string>& items);

@@ -47,9 +47,14 @@ auto BoardFor(const std::vector<Group>& running, const std::string& name, const 
 }
 
 // Returns a group whose targets are `targets_of(board, arguments...)`, and whose probers are `probes_of(...)` likewise.
-template <class BoardType, class TargetsOf, class ProbesOf, class... Arguments>
+// Its gaps in coverage are `gaps_of(verdict, arguments...)`, which runs under the board's lock.
+template <class BoardType, class TargetsOf, class ProbesOf, class GapsOf, class... Arguments>
 Group GroupOf(std::string name, std::shared_ptr<BoardType> board, TargetsOf targets_of, ProbesOf probes_of,
-              Arguments... arguments) {
-  return {std::move(name), board, [=] { return targets_of(board, arguments...); },
-          [=] { return probes_of(board, arguments...); }};
+              GapsOf gaps_of, Arguments... arguments) {
+  const auto gaps_of_verdict = [=](const auto& verdict) { return gaps_of(verdict, arguments...); };
+  return {.name = std::move(name),
+          .judge = board,
+          .targets = [=] { return targets_of(board, arguments...); },
+          .probes = [=] { return probes_of(board, arguments...); },
+          .gaps = [=] { return board->With(gaps_of_verdict); }};
 }

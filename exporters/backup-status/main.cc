@@ -7,13 +7,11 @@ namespace {
 // Builds the configuration from environment variables, for containers.
 std::string FromVariables() {
   const std::string folder = Listed("BACKUP_DIRECTORY").front();
-  return MapOf({Given("reports", "BACKUP_REPORTS"),
-                "backups: [" +
-                    MapOf({Given("name", "BACKUP_NAME", folder.substr(folder.find_last_of('/') + 1)),
-                           MapOf("schedule", {Given("every", "BACKUP_EVERY", "1d")}),
-                           MapOf("files", {Given("names", "BACKUP_FILES", "*")}),
-                           "places: [" + MapOf({"name: disk", Given("directory", "BACKUP_DIRECTORY")}) + "]"}) +
-                    "]"});
+  const std::string backup = MapOf({Given("name", "BACKUP_NAME", folder.substr(folder.find_last_of('/') + 1)),
+                                    MapOf("schedule", {Given("every", "BACKUP_EVERY", "1d")}),
+                                    MapOf("files", {Given("names", "BACKUP_FILES", "*")}),
+                                    ListOf("places", {MapOf({"name: disk", Given("directory", "BACKUP_DIRECTORY")})})});
+  return MapOf({Given("reports", "BACKUP_REPORTS"), ListOf("backups", {backup})});
 }
 
 }  // namespace

@@ -78,7 +78,8 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board) {
   return probes;
 }
 
-std::vector<CoverageGap> CoverageGapsOf(const PiholesOptions& options) {
+std::vector<CoverageGap> CoverageGapsOf(const Piholes& piholes) {
+  const PiholesOptions& options = piholes.options();
   std::vector<CoverageGap> gaps;
   for (auto& pihole : options.piholes)
     if (pihole.api.url.empty())
@@ -102,7 +103,5 @@ absl::StatusOr<std::vector<Group>> LoadPiholes(Fields& config, const std::vector
   auto options = ReadPiholes(config);
   if (!options.ok()) return options.status();
   const BoardPointer board = BoardFor(running, kGroup, *options, MakeBoard);
-  Group group = GroupOf(kGroup, board, TargetsOf, ProbesOf);
-  group.gaps = [board] { return board->With([](const Piholes& p) { return CoverageGapsOf(p.options()); }); };
-  return std::vector{std::move(group)};
+  return std::vector{GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf)};
 }

@@ -16,7 +16,7 @@ std::string ValueFor(std::size_t pihole, const std::string& variable, const std:
 
 std::string FromStandardVariables() {
   const std::vector<std::string> hosts = Listed("PIHOLE_HOSTNAME");
-  std::string all;
+  std::vector<std::string> all;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const std::string port = ValueFor(i, "PIHOLE_PORT", "");
     const std::string url = ValueFor(i, "PIHOLE_PROTOCOL", "http") + "://" + Bracketed(hosts[i]) + (port.empty() ? "" : ":" + port);
@@ -24,25 +24,25 @@ std::string FromStandardVariables() {
     const std::string password = ValueFor(i, "PIHOLE_PASSWORD", token);
     const std::string api = MapOf("api", {"url: " + Quoted(url), password.empty() ? "" : "password: " + Quoted(password),
                                           token.empty() ? "" : "token: " + Quoted(token)});
-    all += (all.empty() ? "" : ", ") + MapOf({"name: " + Quoted(hosts[i]), "dns: " + Quoted(hosts[i]), api});
+    all.push_back(MapOf({"name: " + Quoted(hosts[i]), "dns: " + Quoted(hosts[i]), api}));
   }
-  return "piholes: [" + all + "]";
+  return ListOf("piholes", all);
 }
 
 // What `docker run -e` gives: addresses, with the port of the web interface if need be, or its URL.
 std::string FromVariables() {
   if (Listed("PIHOLE_ADDRESS").empty()) return FromStandardVariables();
-  std::string all;
+  std::vector<std::string> all;
   for (auto& address : Listed("PIHOLE_ADDRESS")) {
     const std::string scheme = address.starts_with("https://") ? "https://" : "http://";
     const int usual = scheme == "https://" ? 443 : 80;
     const auto web = ParseHostPort(address.find("://") == address.npos ? address : HostPortOf(address), usual);
     const std::string host = web.ok() ? web->host : address;
     const std::string url = scheme + (web.ok() && web->port != usual ? ToText(*web) : Bracketed(host));
-    all += (all.empty() ? "" : ", ") + MapOf({"name: " + Quoted(host), "dns: " + Quoted(host),
-                                              MapOf("api", {"url: " + Quoted(url), GivenSecret("password", "PIHOLE_PASSWORD")})});
+    all.push_back(MapOf({"name: " + Quoted(host), "dns: " + Quoted(host),
+                         MapOf("api", {"url: " + Quoted(url), GivenSecret("password", "PIHOLE_PASSWORD")})}));
   }
-  return "piholes: [" + all + "]";
+  return ListOf("piholes", all);
 }
 
 }  // namespace

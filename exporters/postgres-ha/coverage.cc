@@ -71,7 +71,8 @@ void AddMissingRights(const ClusterSnapshot& cluster, std::vector<CoverageGap>& 
 
 }  // namespace
 
-std::vector<CoverageGap> CoverageGapsOf(const ClusterSnapshot& cluster) {
+std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set) {
+  const ClusterSnapshot cluster = data_set.Snapshot(Now::Read());
   std::vector<CoverageGap> gaps;
   for (const SiteSnapshot& site : cluster.sites) {
     const CoverageGap::Entry entry{"clusters", cluster.options.name, cluster.sites.size() > 1 ? site.name : ""};

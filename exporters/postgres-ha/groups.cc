@@ -195,8 +195,7 @@ absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<
   std::vector<Group> groups;
   for (auto& options : *sets) {
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
-    groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf));
-    groups.back().gaps = [board] { return board->With([](const DataSet& d) { return CoverageGapsOf(d.Snapshot(Now::Read())); }); };
+    groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf));
   }
   return groups;
 }

@@ -18,4 +18,4 @@ absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<
 std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board);
 
 // What --check-config=connect suggests.
-std::vector<CoverageGap> CoverageGapsOf(const ClusterSnapshot& cluster);
+std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set);

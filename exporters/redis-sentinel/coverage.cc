@@ -2,6 +2,7 @@
 #include "common/app/configuration.h"
 #include "exporters/redis-sentinel/config.h"
 #include "exporters/redis-sentinel/groups.h"
+#include "exporters/redis-sentinel/verdict/deployment.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 
 namespace {
@@ -35,7 +36,8 @@ bool HasUncheckedReplica(const DeploymentSnapshot& snapshot) {
 
 }  // namespace
 
-std::vector<CoverageGap> CoverageGapsOf(const DeploymentConfig& options, const DeploymentSnapshot& snapshot) {
+std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const DeploymentConfig& options) {
+  const DeploymentSnapshot snapshot = deployment.Snapshot(Now::Read());
   const CoverageGap::Entry entry{"deployments", options.name};
   std::vector<CoverageGap> gaps;
   if (!options.standalone() && options.routes.empty())

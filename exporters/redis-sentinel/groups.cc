@@ -189,10 +189,7 @@ absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
   std::vector<Group> groups;
   for (auto& options : *all) {
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
-    groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, options));
-    groups.back().gaps = [board, options] {
-      return board->With([&](const Deployment& d) { return CoverageGapsOf(options, d.Snapshot(Now::Read())); });
-    };
+    groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf, options));
   }
   return groups;
 }

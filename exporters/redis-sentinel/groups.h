@@ -5,8 +5,8 @@
 #include "common/config/config.h"
 #include "common/scrape/scrape.h"
 
+class Deployment;
 struct DeploymentConfig;
-struct DeploymentSnapshot;
 
 // The configuration as groups to watch: one for each deployment, with eyes on every Sentinel (its
 // answers, its events) and every Redis node as far as they are known. A deployment that is running
@@ -14,4 +14,4 @@ struct DeploymentSnapshot;
 absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
                                                    const std::vector<Group>& running);
 
-std::vector<CoverageGap> CoverageGapsOf(const DeploymentConfig& options, const DeploymentSnapshot& snapshot);
+std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const DeploymentConfig& options);

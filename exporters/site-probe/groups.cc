@@ -107,7 +107,8 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<SitesBoard>& board) {
   return probes;
 }
 
-std::vector<CoverageGap> CoverageGapsOf(const SitesOptions& options) {
+std::vector<CoverageGap> CoverageGapsOf(const Sites& sites) {
+  const SitesOptions& options = sites.options();
   std::vector<CoverageGap> gaps;
   if (options.anchors.empty())
     gaps.push_back(
@@ -142,7 +143,5 @@ absl::StatusOr<std::vector<Group>> LoadSites(Fields& config, const std::vector<G
   for (auto& site : options->sites) PreloadCas(site.checks);
   PreloadCas(options->checks);
   const auto board = BoardFor(running, kGroup, *options, MakeBoard);
-  Group group = GroupOf(kGroup, board, TargetsOf, ProbesOf);
-  group.gaps = [board] { return board->With([](const Sites& sites) { return CoverageGapsOf(sites.options()); }); };
-  return std::vector{std::move(group)};
+  return std::vector{GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf)};
 }

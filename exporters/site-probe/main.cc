@@ -6,14 +6,13 @@ namespace {
 
 // Builds a configuration from environment variables, for `docker run -e`.
 std::string FromVariables() {
-  std::string sites;
+  std::vector<std::string> sites;
   for (auto& site : Listed("SITE_ADDRESSES")) {
     const std::size_t equals = site.find('=');
     const std::string address = equals == site.npos ? site : site.substr(equals + 1);
-    sites += (sites.empty() ? "" : ", ") +
-             MapOf({"name: " + Quoted(site.substr(0, equals)), "addresses: [" + Quoted(address) + "]"});
+    sites.push_back(MapOf({"name: " + Quoted(site.substr(0, equals)), ListOf("addresses", {Quoted(address)})}));
   }
-  return MapOf({MapOf("public", {Given("url", "SITE_URL")}), "sites: [" + sites + "]"});
+  return MapOf({MapOf("public", {Given("url", "SITE_URL")}), ListOf("sites", sites)});
 }
 
 }  // namespace
