@@ -13,7 +13,7 @@
 
 namespace {
 
-int Replay(const FuzzTarget& target, const std::filesystem::path& folder) {
+int ReplayFolder(const FuzzTarget& target, const std::filesystem::path& folder) {
   int inputs = 0;
   std::error_code missing;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder, missing)) {
@@ -34,7 +34,7 @@ int main(int argc, char** argv) {
   for (const FuzzTarget& target : FuzzTargets()) {
     std::cout << target.name << std::flush;  // before it can crash
     const bool parses_recordings = !std::string_view(target.name).ends_with("_pages");
-    const int inputs = Replay(target, std::filesystem::path(argv[1]) / target.name) + (parses_recordings ? Replay(target, argv[2]) : 0);
+    const int inputs = ReplayFolder(target, std::filesystem::path(argv[1]) / target.name) + (parses_recordings ? ReplayFolder(target, argv[2]) : 0);
     std::cout << ": " << inputs << " inputs\n";
     all = all && inputs > 0;
   }
