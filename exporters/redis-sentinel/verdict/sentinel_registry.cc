@@ -54,9 +54,18 @@ bool SentinelRegistry::Admit(const std::string& sentinel, const MonitoredMaster&
   return related || alone;
 }
 
+// Sentinels in containers come back under new names, so one that no longer responds gives way.
+bool SentinelRegistry::MakeRoom(Instant at) {
+  if (views_.size() < kMaxViews) return true;
+  const auto oldest = std::ranges::min_element(views_, {}, [](auto& view) { return view.second.end; });
+  if (at - oldest->second.end < stale_after_) return false;
+  views_.erase(oldest);
+  return true;
+}
+
 const SentinelView* SentinelRegistry::Observe(const RedisEvidence& e, const SentinelLook& look,
                                               const MasterView& reported) {
-  if (views_.size() >= kMaxViews && !views_.contains(look.sentinel)) return nullptr;
+  if (!views_.contains(look.sentinel) && !MakeRoom(e.end)) return nullptr;
   std::set<std::string> identifiers = IdentifiersOf(look, reported);
   if (!Admit(look.sentinel, reported.master, identifiers, e.end)) return nullptr;
   if (!first_response_) first_response_ = e.begin;

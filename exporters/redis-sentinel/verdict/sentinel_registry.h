@@ -73,6 +73,7 @@ class SentinelRegistry {
 
   bool Admit(const std::string& sentinel, const MonitoredMaster& master, const std::set<std::string>& identifiers,
              Instant at);
+  bool MakeRoom(Instant at);
   bool AnyFresh(const LastSeen& sentinels, Instant now) const;
 
   std::size_t configured_ = 0;

@@ -34,6 +34,17 @@ TEST(ChangingNames, FormerSentinelsAreNoMajority) {
   EXPECT_FALSE(sentinels.MasterRemovedByMajority(At(4 * 3600)));
 }
 
+TEST(ChangingNames, NewSentinelsDisplaceThoseThatAreGone) {
+  SentinelRegistry sentinels;
+  sentinels.Configure(OneDeployment());
+  for (int i = 0; i < 200; ++i) {
+    const std::string name = "pod-" + std::to_string(i) + ":26379";
+    const RedisEvidence poll = SentinelEvidence(i, i + 0.01, name, {});
+    ASSERT_NE(sentinels.Observe(poll, std::get<SentinelLook>(poll.seen), ViewOf(name, k1)), nullptr) << name;
+  }
+  EXPECT_EQ(sentinels.all().size(), 50u);
+}
+
 TEST(ChangingNames, ASplitBrainIsFoundAfterHundredsOfRestarts) {
   Course c;
   double t = 5;
