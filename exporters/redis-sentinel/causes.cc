@@ -195,7 +195,8 @@ const std::vector<const Cause*> kFailoverObstacles = {&kNoSentinel,        &kNoQ
                                                       &kSentinelsRejected, &kSentinelsCutOff, &kSentinelsUnacquainted,
                                                       &kSentinelsApart,    &kSentinelsInTilt, &kSentinelsDisagree,
                                                       &kNoEligibleReplica, &kUnsyncedReplica, &kFailoverPaused,
-                                                      &kCommandsRenamed,   &kNotPromoted,     &kFailoverOverdue};
+                                                      &kCommandsRenamed,   &kNotPromoted,     &kFailoverOverdue,
+                                                      &kNotMonitored};
 
 std::vector<IncidentKind> IncidentKinds() {
   return {

@@ -11,7 +11,7 @@
 extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kBusy, kNameUnresolved, kEmptied;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
 extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails;
-// The Sentinels cannot tell clients where the master is.
+// The Sentinels can neither tell clients where the master is, nor replace it.
 extern const Cause kNotMonitored;
 // It is unknown whether a server serves new clients.
 extern const Cause kNewClientUnchecked;

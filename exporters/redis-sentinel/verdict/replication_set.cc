@@ -286,6 +286,8 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
   set.announced_masters.insert(set.rival_masters.begin(), set.rival_masters.end());
   // A Sentinel that did not respond is missing. One that has not been polled yet is unknown.
   if (!set.removed && (!set.views.empty() || sentinels.AnyAbsent(now.at))) set.quorum = QuorumOf(set);
+  // Without a route this is an outage. With one, clients are served until the master fails.
+  if (route_ && members_.IsMasterOrphaned(now.at)) set.quorum = QuorumState{.failover_possible = false, .obstacle = &kNotMonitored};
   return set;
 }
 

@@ -26,9 +26,9 @@ struct QuorumState {
   int needed = 0;                   // The quorum or the majority, whichever is larger.
   int replicas = 0;                 // According to the Sentinel that knows the most.
   // According to the Sentinel that finds the fewest. Absent if some replicas are hidden.
-  std::optional<int> eligible_replicas;
+  std::optional<int> eligible_replicas = {};
   // The replicas that may be promoted and have renamed commands. No Sentinel reports whether it knows the new names.
-  std::set<std::string> renamed;
+  std::set<std::string> renamed = {};
 };
 
 // The state of one replication set at one moment. Metrics, the status page, causes and forecasts are functions of this
@@ -60,7 +60,7 @@ struct SetSnapshot {
   std::set<std::string> rival_masters;     // See SplitBrainWatch.
   bool removed;                            // The Sentinels no longer monitor this master.
   bool promotion_failed;                   // The last failover timed out although all replicas responded.
-  std::optional<QuorumState> quorum = {};  // Absent if the master was removed or no Sentinel has been polled.
+  std::optional<QuorumState> quorum = {};  // Absent if no Sentinel has been polled, or the master may be retired.
 
   ChangeFigures last_change;
   const Departure* diverging_master;  // The former master during a split brain, or null.

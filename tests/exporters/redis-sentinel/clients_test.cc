@@ -406,10 +406,18 @@ TEST_F(RemovedMaster, IsDownAfterARenamingIfTheConfigurationNamesIt) {
   EXPECT_EQ(Value("ha_service_up"), 0);
 }
 
-TEST_F(RemovedMaster, StaysUpIfClientsUseARoute) {
+TEST_F(RemovedMaster, StaysUpIfClientsUseARouteButCannotFailOver) {
+  auto possible = [&] { return Replay::Value("redis_sentinel_failover_possible", kName); };
   UseRoute();
-  RunRemoved(100);
+  RunRemoved(25);
+  EXPECT_TRUE(std::isnan(possible()));
+  RunRemoved(75);
   EXPECT_EQ(Value("ha_service_up"), 1);
+  EXPECT_EQ(possible(), 0);
+  EXPECT_EQ(Causes(), k1 + " not_monitored,not_monitored");
+  EXPECT_NE(Status().next.grade, Grade::kGood);
+  Run(5);
+  EXPECT_EQ(possible(), 1);
 }
 
 TEST_F(KnownCauses, AScriptOrAVanishedName) {
