@@ -117,11 +117,20 @@ void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, cons
     ObserveView(e, look, *reported, now);
   } else {
     members_.sentinels.ObserveAbsence(look.sentinel, AbsenceIn(look), e.end);
+    if (announced().empty() && members_.sentinels.MasterStaysRemoved(e.end)) RecallMaster(e.end);
     // Without a session, the regular poll is itself a new client.
     if (CauseForAllClients(look.status) != nullptr) ObserveNewClient(e, look.sentinel, look.status, now);
     availability_.Settle(e.end, ContextAt(now));
   }
   split_brain_.ObserveSentinels(members_, e.end, service());
+}
+
+// After a restart of the exporter, only the state file knows where a master is that the Sentinels have forgotten.
+void ReplicationSet::RecallMaster(Instant at) {
+  const auto address = ParseHostPort(service().last_holder());
+  if (!address.ok()) return;
+  members_.nodes.List(*address, "", at);
+  members_.announcement.Rename(ToText(*address));
 }
 
 void ReplicationSet::ObserveView(const RedisEvidence& e, const SentinelLook& look, const MasterView& reported, const Now& now) {

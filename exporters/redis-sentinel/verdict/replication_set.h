@@ -41,6 +41,7 @@ class ReplicationSet {
 
  private:
   void ConfigureRoute();
+  void RecallMaster(Instant at);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);
   void ExplainOutage(const Found& found, Instant failed, const Now& now);

@@ -395,6 +395,43 @@ TEST_F(RemovedMaster, IsAlsoRetiredIfItsServersStopLate) {
   EXPECT_TRUE(deployment.sets().empty());
 }
 
+TEST_F(RemovedMaster, IsStillDownAfterARestartOfTheExporter) {
+  RunRemoved(100);
+  RestartExporter();
+  RunRemoved(100);
+  EXPECT_EQ(deployment.nodes(), std::set{k1});
+  EXPECT_EQ(Value("ha_service_up"), 0);
+  EXPECT_GT(Value("ha_open_outage_seconds"), 160);
+  EXPECT_EQ(Causes(), k1 + " not_monitored");
+  Run(10);
+  EXPECT_EQ(Value("ha_service_up"), 1);
+  EXPECT_TRUE(service().failovers().empty());
+}
+
+TEST_F(RemovedMaster, IsDownIfItWasRemovedWhileTheExporterWasStopped) {
+  RestartExporter();
+  RunRemoved(100);
+  EXPECT_EQ(Value("ha_service_up"), 0);
+}
+
+TEST_F(RemovedMaster, IsRetiredIfItsServersStoppedWhileTheExporterWas) {
+  RestartExporter();
+  StopServers();
+  RunRemoved(55);
+  EXPECT_EQ(Value("ha_outages_total"), 0);
+  RunRemoved(10);
+  EXPECT_TRUE(deployment.sets().empty());
+}
+
+TEST_F(RemovedMaster, IsRetiredOnceTheConfigurationNamesOtherMasters) {
+  RunRemoved(100);
+  Configure([](auto& options) { options.masters = {"other"}; });
+  Configure([](auto& options) { options.masters.clear(); });
+  RestartExporter();
+  RunRemoved(40);
+  EXPECT_FALSE(deployment.sets().contains("mymaster"));
+}
+
 TEST_F(RemovedMaster, MayHaveBeenRenamed) {
   RunRemoved(35, "sessions");
   EXPECT_FALSE(deployment.sets().contains("mymaster"));
