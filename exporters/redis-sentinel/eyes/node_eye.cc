@@ -33,14 +33,20 @@ absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
   return ParseInfo(reply->text);
 }
 
+std::pair<Instant, Deadline> BeginPoll(EyeBoard<RedisEvidence>& board, const std::string& eye, const Deadline& due) {
+  const Duration allowed = due.at() - board.Begin(eye, due);
+  const Instant begin = Clock::now();
+  return {begin, Deadline(begin + allowed)};
+}
+
 void NodeEye::Recognise(const Info& info) {
   if (info.run_id.empty() || info.run_id == run_id_) return;
   restarts_ += !run_id_.empty();
   run_id_ = info.run_id;
 }
 
-NodeLook NodeEye::Ask(const Deadline& deadline, bool hurried) {
-  const Instant begin = board_->Begin(eye_, deadline);
+NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
   NodeLook look;
   look.node = node_;
   // Nobody asked for anything: it is the end.

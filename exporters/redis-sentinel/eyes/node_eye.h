@@ -2,6 +2,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "common/scrape/scrape.h"
 #include "exporters/redis-sentinel/evidence.h"
@@ -57,7 +58,7 @@ class NodeEye : public Collector {
  private:
   // And posts the answer; that none came only if it was not `hurried`: in less time than a look has
   // that proves nothing, and a look follows at once.
-  NodeLook Ask(const Deadline& deadline, bool hurried);
+  NodeLook Ask(const Deadline& due, bool hurried);
   void Recognise(const Info& info);
 
   const std::shared_ptr<EyeBoard<RedisEvidence>> board_;
@@ -75,3 +76,7 @@ class NodeEye : public Collector {
 
 // The outcome of INFO alone.
 absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply);
+
+// Announces a poll, and returns its start and its deadline. When a machine with many servers fails, that may wait for the
+// board's lock for longer than a poll may take. The wait is not taken from the time that the server has to respond.
+std::pair<Instant, Deadline> BeginPoll(EyeBoard<RedisEvidence>& board, const std::string& eye, const Deadline& due);

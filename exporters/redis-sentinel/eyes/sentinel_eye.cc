@@ -141,8 +141,8 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
   return *std::move(look);
 }
 
-SentinelLook SentinelEye::Ask(const Deadline& deadline, bool hurried) {
-  const Instant begin = board_->Begin(eye_, deadline);
+SentinelLook SentinelEye::Ask(const Deadline& due, bool hurried) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
   SentinelLook look = Query(deadline);
   look.sentinel = sentinel_;
   if (!hurried || !absl::IsDeadlineExceeded(look.status)) board_->Post({{eye_, begin, Clock::now()}, look});

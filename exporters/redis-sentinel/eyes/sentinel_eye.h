@@ -24,7 +24,7 @@ class SentinelEye : public Collector {
   Next Look(const Deadline& deadline) override;
 
  private:
-  SentinelLook Ask(const Deadline& deadline, bool hurried);  // and posts it, as NodeEye does
+  SentinelLook Ask(const Deadline& due, bool hurried);  // and posts it, as NodeEye does
   SentinelLook Query(const Deadline& deadline);
   void SayOnce(int unwatched);
   absl::Status StatusOf(const SentinelLook& look) const;

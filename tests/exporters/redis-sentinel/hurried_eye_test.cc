@@ -3,6 +3,7 @@
 
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
+#include "tests/exporters/redis-sentinel/fake_redis.h"
 #include "tests/exporters/redis-sentinel/replay.h"
 #include "tests/support/peer.h"
 
@@ -50,6 +51,27 @@ TEST_F(Hurried, ASentinel) {
   const std::string up = "redis_sentinel_sentinel_up{sentinel=\"10.88.0.12:26379\"}";
   EXPECT_TRUE(std::isnan(After(eye, 50ms, up)));
   EXPECT_EQ(After(eye, 2s, up), 0) << "it had as much time as a look";
+}
+
+// A board whose lock was held for the minute since `asked`.
+struct BusyBoard : EyeBoard<RedisEvidence> {
+  Instant Begin(const std::string&, const Deadline&) override { return asked; }
+  void Post(RedisEvidence evidence) override { posted = std::move(evidence); }
+  Pace pace() override { return Pace::kCalm; }
+
+  const Instant free = Clock::now(), asked = free - 1min;
+  RedisEvidence posted;
+};
+
+TEST(BusyBoard, TakesNothingFromTheTimeThatANodeHasToRespond) {
+  Peer node([](const Socket& s) {
+    if (HeardCommand(s, {"INFO"})) Say(s, Bulk("role:master\r\n"));
+    AwaitClose(s);
+  });
+  auto board = std::make_shared<BusyBoard>();
+  NodeEye eye(board, k1, {.stream = {"127.0.0.1", node.port(), {}}, .user = "", .password = {}}, 1s, 1min);
+  EXPECT_EQ(eye.Look(Deadline(board->free)).status, absl::OkStatus());
+  EXPECT_GE(board->posted.begin, board->free);
 }
 
 }  // namespace hurried_eye_test
