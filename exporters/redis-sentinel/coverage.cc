@@ -28,7 +28,7 @@ bool HasUncheckedReplica(const DeploymentSnapshot& snapshot) {
       const Info* info = set.nodes.Answer(name);
       if (info == nullptr || info->role != Role::kReplica) continue;
       const NodeSettings* settings = set.nodes.all.at(name).settings.At(set.nodes.now.at);
-      if (settings == nullptr || settings->promotion.state == PromotionRights::kUnchecked) return true;
+      if (settings == nullptr || settings->rights.state == SentinelRights::kUnchecked) return true;
     }
   }
   return false;

@@ -66,10 +66,10 @@ std::vector<Command> RightsCommands(const UserNames& presumed) {
   return commands;
 }
 
-PromotionRights ParseRights(Replies replies, UserNames& presumed) {
+SentinelRights ParseRights(Replies replies, UserNames& presumed) {
   if (replies.size() != 1 + presumed.size() * std::size(kPromotion) || !replies.front().ok()) return {};
   const UserNames users = SentinelUsersIn(replies.front()->text);
-  if (users.empty() || std::exchange(presumed, users) != users) return {PromotionRights::kUnidentified};
+  if (users.empty() || std::exchange(presumed, users) != users) return {SentinelRights::kUnidentified};
   auto reply = replies.begin();
   for (auto& user : users)
     for (auto& command : kPromotion) {
@@ -77,9 +77,9 @@ PromotionRights ParseRights(Replies replies, UserNames& presumed) {
       if (!reply->ok()) return {};
       if ((*reply)->text == "OK") continue;
       const bool has_subcommand = command[0] == "CONFIG" || command[0] == "CLIENT";
-      return {PromotionRights::kDenied, user, has_subcommand ? command[0] + " " + command[1] : command[0]};
+      return {SentinelRights::kDenied, user, has_subcommand ? command[0] + " " + command[1] : command[0]};
     }
-  return {PromotionRights::kGranted};
+  return {SentinelRights::kGranted};
 }
 
 void ReadSettings(const Reply& reply, NodeSettings& settings) {

@@ -11,7 +11,7 @@
 #include "exporters/redis-sentinel/resp.h"
 
 // Whether the users with which the Sentinels are logged in to a replica may promote it.
-struct PromotionRights {
+struct SentinelRights {
   // kUnchecked: the exporter may not ask. kUnidentified: it does not know those users.
   enum State { kUnchecked, kUnidentified, kGranted, kDenied };
   State state = kUnchecked;
@@ -27,7 +27,7 @@ struct NodeSettings {
   std::optional<bool> loads_diskless;     // A full copy from the master is not written to disk.
   std::optional<int> sync_delay_seconds;  // How long the master waits before it sends a full copy.
   std::optional<int> shutdown_timeout_seconds;
-  PromotionRights promotion = {};
+  SentinelRights rights = {};
   // Every setting, or null if they were not read. A password is replaced by its digest.
   std::shared_ptr<const std::map<std::string, std::string>> all = nullptr;
   // The commands that are not disabled, and the rules and passwords of each ACL user: "command eval", "user shop".
@@ -45,4 +45,4 @@ void ReadUsers(const Reply& reply, NodeSettings& settings);
 // The commands that list the Sentinels' users, and then check the rights of those that are presumed to be them.
 std::vector<Command> RightsCommands(const UserNames& presumed);
 // Corrects `presumed` if the Sentinels have other users.
-PromotionRights ParseRights(Replies replies, UserNames& presumed);
+SentinelRights ParseRights(Replies replies, UserNames& presumed);

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/eyes/node_eye.h"
+#include "exporters/redis-sentinel/eyes/settings_query.h"
 
 #include <algorithm>
 
@@ -51,7 +51,7 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
   if (rights_position_) {
     const Replies replies = Replies(results).subspan(*rights_position_);
     const UserNames presumed = sentinel_users_;
-    settings.promotion = ParseRights(replies, sentinel_users_);
+    settings.rights = ParseRights(replies, sentinel_users_);
     if (sentinel_users_ != presumed)
       next_.reset();
     else if (std::ranges::any_of(replies, is_rejected))

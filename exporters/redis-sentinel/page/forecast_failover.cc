@@ -319,15 +319,15 @@ double CheckFormerMaster(const Scenario& scenario, Checklist& list) {
 }
 
 void CheckPromotionRights(const Scenario& scenario, const std::string& name, Checklist& list) {
-  const PromotionRights rights = scenario.SettingsOf(name).promotion;
-  if (rights.state == PromotionRights::kGranted)
+  const SentinelRights rights = scenario.SettingsOf(name).rights;
+  if (rights.state == SentinelRights::kGranted)
     list.Met("promotion_rights", "The Sentinels' user may promote " + name + ".", scenario.Polled(name));
-  else if (rights.state == PromotionRights::kDenied)
+  else if (rights.state == SentinelRights::kDenied)
     list.Failed("promotion_rights",
                 "The Sentinels cannot promote " + name + ": their user " + rights.user + " may not run " +
                     rights.command + " there.",
                 scenario.Polled(name), After::kByHand);
-  else if (rights.state == PromotionRights::kUnidentified && !HadFailover(scenario))
+  else if (rights.state == SentinelRights::kUnidentified && !HadFailover(scenario))
     list.Unknown("promotion_rights", "CLIENT LIST on " + name + " does not show which user the Sentinels have.",
                  "Wait 10 s. If that does not help, grant their user +client|setname and +subscribe.");
   else

@@ -553,13 +553,13 @@ TEST(RedisForecast, QuickRebootNeedsPersistence) {
 TEST(RedisForecast, TheSentinelsRightsAreCheckedOrAssumed) {
   const auto assumes_rights = testing::Contains(testing::HasSubstr("+acl|dryrun"));
   Hosts hosts;
-  hosts.settings->promotion = {PromotionRights::kDenied, "sentinel", "CONFIG REWRITE"};
+  hosts.settings->rights = {SentinelRights::kDenied, "sentinel", "CONFIG REWRITE"};
   EXPECT_EQ(hosts.Answer(k1), "promotion_rights failed");
   EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("sentinel may not run CONFIG REWRITE"));
   hosts.adjust = [](auto& view) { view.master.config_epoch = 0; };
-  hosts.settings->promotion = {PromotionRights::kUnidentified};
+  hosts.settings->rights = {SentinelRights::kUnidentified};
   EXPECT_EQ(hosts.Answer(k1), "promotion_rights unknown");
-  hosts.settings->promotion = {PromotionRights::kGranted};
+  hosts.settings->rights = {SentinelRights::kGranted};
   EXPECT_EQ(hosts.Answer(k1), "yes");
   EXPECT_THAT(hosts.Without(k1).assumptions, testing::Not(assumes_rights));
   hosts.settings.reset();

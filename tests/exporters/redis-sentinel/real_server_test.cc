@@ -269,18 +269,18 @@ TEST_F(RealServer, ChecksTheRightsOfTheUserThatTheSentinelsHave) {
     return query.TakeFrom(Await(connection, batch).value(), now);
   };
   SettingsQuery query(false, true);
-  EXPECT_EQ(poll(query, checker).value().promotion.state, PromotionRights::kUnidentified);
+  EXPECT_EQ(poll(query, checker).value().rights.state, SentinelRights::kUnidentified);
   ASSERT_TRUE(Await(sentinel, {{"CLIENT", "SETNAME", "sentinel-5f3a9c01-pubsub"}, {"SUBSCRIBE", "hello"}}).ok());
   poll(query, checker);
-  const PromotionRights denied = poll(query, checker).value().promotion;
-  EXPECT_EQ(denied.state, PromotionRights::kDenied);
+  const SentinelRights denied = poll(query, checker).value().rights;
+  EXPECT_EQ(denied.state, SentinelRights::kDenied);
   EXPECT_EQ(denied.user + ": " + denied.command, "watcher: CONFIG REWRITE");
   ASSERT_TRUE(Await(admin, {{"ACL", "SETUSER", "watcher", "+config|rewrite"}}).ok());
-  EXPECT_EQ(poll(query, checker).value().promotion.state, PromotionRights::kGranted);
+  EXPECT_EQ(poll(query, checker).value().rights.state, SentinelRights::kGranted);
 
   // An exporter without these rights does not ask at the next interval.
   SettingsQuery rejected(false, true);
-  EXPECT_EQ(poll(rejected, restricted).value().promotion.state, PromotionRights::kUnchecked);
+  EXPECT_EQ(poll(rejected, restricted).value().rights.state, SentinelRights::kUnchecked);
   EXPECT_FALSE(poll(rejected, restricted));
 }
 

@@ -39,8 +39,8 @@ struct Server {
     for (Info::Yes* flag : {&info.link_up, &info.loading, &info.aof_enabled, &info.aof_write_ok})
       changes.Vary(*flag, {std::nullopt, false, true});
     changes.Vary(settings.min_replicas_to_write, {std::nullopt, 0, 1, 5});
-    changes.Vary(settings.promotion.state,
-                 {PromotionRights::kUnidentified, PromotionRights::kGranted, PromotionRights::kDenied});
+    changes.Vary(settings.rights.state,
+                 {SentinelRights::kUnidentified, SentinelRights::kGranted, SentinelRights::kDenied});
     for (bool* flag : {&sentinel_responds, &lists_master, &view.master.flags.s_down, &view.master.flags.o_down,
                        &view.master.flags.failover_in_progress})
       changes.Vary(*flag);
