@@ -62,6 +62,7 @@ struct SentinelLook {
   int unwatched = 0;  // masters that it was not asked for: too many
   std::vector<std::string> monitored = {};  // names of all masters
   std::vector<std::string> asked = {};      // and of those that the exporter watches
+  SentinelRights peer_rights = {};          // Whether the other Sentinels may ask it for its vote.
 };
 
 // What a Sentinel announced. It was said between the evidence's begin (the last ping that was

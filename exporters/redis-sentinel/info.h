@@ -118,6 +118,8 @@ struct Info {
   Seconds tilt_for;  // absent: not in TILT, or below Redis 7.0
 };
 
+inline bool IsSentinel(const Info& info) { return info.tilt.has_value() && !info.role; }
+
 // In all databases; absent: not known.
 std::optional<long long> KeysOf(const Info& info);
 

@@ -35,9 +35,11 @@ std::map<std::string, std::string> SettingsIn(const Reply& reply) {
   return settings;
 }
 
-// The transaction in sentinelSendSlaveOf of sentinel.c.
-const Command kPromotion[] = {
-    {"MULTI"}, {"SLAVEOF", "NO", "ONE"}, {"CONFIG", "REWRITE"}, {"CLIENT", "KILL", "TYPE", "normal"}, {"EXEC"}};
+// See sentinelSendSlaveOf and sentinelAskMasterStateToOtherSentinels in sentinel.c. ACL DRYRUN executes nothing.
+std::vector<Command> CommandsOf(FailoverRequest request) {
+  if (request == FailoverRequest::kVote) return {{"SENTINEL", "IS-MASTER-DOWN-BY-ADDR", "0.0.0.0", "0", "0", "*"}};
+  return {{"MULTI"}, {"SLAVEOF", "NO", "ONE"}, {"CONFIG", "REWRITE"}, {"CLIENT", "KILL", "TYPE", "normal"}, {"EXEC"}};
+}
 
 // `clients` has lines such as "id=7 name=sentinel-5f3a9c01-pubsub user=sentinel".
 UserNames SentinelUsersIn(std::string_view clients) {
@@ -56,27 +58,29 @@ UserNames SentinelUsersIn(std::string_view clients) {
 
 }  // namespace
 
-std::vector<Command> RightsCommands(const UserNames& presumed) {
-  std::vector<Command> commands = {{"CLIENT", "LIST", "TYPE", "pubsub"}};
+std::vector<Command> RightsCommands(FailoverRequest request, const UserNames& presumed) {
+  // Sentinels subscribe only on the nodes.
+  std::vector<Command> commands = {{"CLIENT", "LIST", "TYPE", request == FailoverRequest::kVote ? "normal" : "pubsub"}};
   for (auto& user : presumed)
-    for (auto& command : kPromotion) {
+    for (auto& command : CommandsOf(request)) {
       Command& dry_run = commands.emplace_back(Command{"ACL", "DRYRUN", user});
       dry_run.insert(dry_run.end(), command.begin(), command.end());
     }
   return commands;
 }
 
-SentinelRights ParseRights(Replies replies, UserNames& presumed) {
-  if (replies.size() != 1 + presumed.size() * std::size(kPromotion) || !replies.front().ok()) return {};
+SentinelRights ParseRights(FailoverRequest request, Replies replies, UserNames& presumed) {
+  const std::vector<Command> commands = CommandsOf(request);
+  if (replies.size() != 1 + presumed.size() * commands.size() || !replies.front().ok()) return {};
   const UserNames users = SentinelUsersIn(replies.front()->text);
   if (users.empty() || std::exchange(presumed, users) != users) return {SentinelRights::kUnidentified};
   auto reply = replies.begin();
   for (auto& user : users)
-    for (auto& command : kPromotion) {
+    for (auto& command : commands) {
       ++reply;
       if (!reply->ok()) return {};
       if ((*reply)->text == "OK") continue;
-      const bool has_subcommand = command[0] == "CONFIG" || command[0] == "CLIENT";
+      const bool has_subcommand = command[0] == "CONFIG" || command[0] == "CLIENT" || command[0] == "SENTINEL";
       return {SentinelRights::kDenied, user, has_subcommand ? command[0] + " " + command[1] : command[0]};
     }
   return {SentinelRights::kGranted};

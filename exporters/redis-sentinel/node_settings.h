@@ -10,7 +10,10 @@
 #include "absl/status/statusor.h"
 #include "exporters/redis-sentinel/resp.h"
 
-// Whether the users with which the Sentinels are logged in to a replica may promote it.
+// In a failover, the Sentinels promote a replica, and ask each other for a vote.
+enum class FailoverRequest { kPromotion, kVote };
+
+// Whether the users with which the Sentinels are logged in to a replica, or to another Sentinel, may make that request.
 struct SentinelRights {
   // kUnchecked: the exporter may not ask. kUnidentified: it does not know those users.
   enum State { kUnchecked, kUnidentified, kGranted, kDenied };
@@ -43,6 +46,6 @@ void ReadCommands(const Reply& reply, NodeSettings& settings);
 void ReadUsers(const Reply& reply, NodeSettings& settings);
 
 // The commands that list the Sentinels' users, and then check the rights of those that are presumed to be them.
-std::vector<Command> RightsCommands(const UserNames& presumed);
+std::vector<Command> RightsCommands(FailoverRequest request, const UserNames& presumed);
 // Corrects `presumed` if the Sentinels have other users.
-SentinelRights ParseRights(Replies replies, UserNames& presumed);
+SentinelRights ParseRights(FailoverRequest request, Replies replies, UserNames& presumed);

@@ -413,3 +413,15 @@ def redis_successor_with_acl_users(scene: Scene) -> None:
     assert not redis.ask(redis.nodes[1], "ACL", "LOG")
     redis.ask(redis.nodes[1], "ACL", "SETUSER", "sentinel", "-client|kill")
     assert loss_of_master(scene, redis) == "by_hand"
+
+
+@setup(up=1, seconds=1)
+def redis_successor_without_votes(scene: Scene) -> None:
+    """The user with which the Sentinels log in to each other loses the right to ask for a vote."""
+    redis = three(scene, sentinels=[f"user peer on >{PASSWORD} allchannels +@all", "sentinel sentinel-user peer",
+                                    f"sentinel sentinel-pass {PASSWORD}"])
+    watch(scene, redis.exporter_config(), redis.client())
+    assert loss_of_master(scene, redis) == "takes_over"
+    for machine in redis.sentinels:
+        redis.ask(machine, "ACL", "SETUSER", "peer", "-sentinel|is-master-down-by-addr", port=SENTINEL_PORT)
+    assert loss_of_master(scene, redis) == "by_hand"

@@ -57,7 +57,7 @@ publish() {
 # takes the patterns of the ACL literally, so +* and -* and not one * for both.
 exporter_of_nodes="-@all +info +client|list +acl|dryrun"
 exporter_of_sentinels="-@all +ping +info +sentinel|masters +sentinel|replicas +sentinel|sentinels \
-+sentinel|ckquorum +sentinel|get-master-addr-by-name +psubscribe resetchannels &+* &-*"
++sentinel|ckquorum +sentinel|get-master-addr-by-name +client|list +acl|dryrun +psubscribe resetchannels &+* &-*"
 
 # user NAME SECRET RULE...: nobody else enters, and nobody without a password.
 user() { echo "user $1 reset on >$(lab_secret "$2") ${*:3}"; }

@@ -9,7 +9,7 @@ from rig.redis import NAME, NODE_PORT, SENTINEL_PORT, RedisDeployment, Settings
 from service import CLIENT_INTERVAL_S, Outage, Service, frozen, killed, on, stopped, switched_off, wait
 
 SENTINEL_RIGHTS = ("+ping +info +sentinel|masters +sentinel|replicas +sentinel|sentinels +sentinel|ckquorum "
-                   "+sentinel|get-master-addr-by-name +psubscribe resetchannels &+* &-*")
+                   "+sentinel|get-master-addr-by-name +client|list +acl|dryrun +psubscribe resetchannels &+* &-*")
 
 
 class RedisWithSentinel(Service):

@@ -67,7 +67,7 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   else if (connection_.sessions() != before) look.others_wait = lookup.others_wait;
   if (results.ok()) {
     auto info = TakeInfo(results->front());
-    if (info.ok() && info->tilt && !info->role)
+    if (info.ok() && IsSentinel(*info))
       info = absl::FailedPreconditionError("this is a Sentinel, not a Redis node: use the key 'sentinels' or the "
                                            "variable REDIS_SENTINELS");
     if (info.ok()) Recognise(*(look.info = *std::move(info)));

@@ -116,8 +116,20 @@ void SentinelEye::SayOnce(int unwatched) {
       {{"sentinel", sentinel_}, {"unwatched", std::to_string(unwatched)}});
 }
 
+absl::StatusOr<Results> SentinelEye::Run(const Deadline& deadline) {
+  const Instant now = Clock::now();
+  Batch batch = SentinelBatch(names_);
+  const auto regular = std::ssize(batch);
+  rights_query_.AddTo(batch, now);
+  auto results = connection_.Run(batch, deadline);
+  if (!results.ok()) return results;
+  if (const auto settings = rights_query_.TakeFrom(*results, now)) peer_rights_.See(settings->rights, now, kViewPatience);
+  results->erase(results->begin() + regular, results->end());
+  return results;
+}
+
 SentinelLook SentinelEye::Query(const Deadline& deadline) {
-  auto results = connection_.Run(SentinelBatch(names_), deadline);
+  auto results = Run(deadline);
   int unwatched = 0;
   std::vector<std::string> monitored;
   if (results.ok()) {
@@ -125,7 +137,7 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
     unwatched = board_->With([&](const Deployment& d) { return d.ChooseMasters(names); });
     SayOnce(unwatched);
     bool others = names != std::exchange(names_, names);
-    if (others) results = connection_.Run(SentinelBatch(names_), deadline);
+    if (others) results = Run(deadline);
   }
   SentinelLook failed;
   failed.status = results.status();
@@ -138,6 +150,8 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
   look->unwatched = unwatched;
   look->monitored = std::move(monitored);
   look->asked = names_;
+  rights_query_.Observe(*look->info);
+  if (const SentinelRights* rights = peer_rights_.At(Clock::now())) look->peer_rights = *rights;
   return *std::move(look);
 }
 

@@ -6,6 +6,7 @@
 
 #include "common/scrape/scrape.h"
 #include "exporters/redis-sentinel/eyes/connection.h"
+#include "exporters/redis-sentinel/eyes/settings_query.h"
 #include "exporters/redis-sentinel/eyes/start_time.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
 
@@ -26,6 +27,7 @@ class SentinelEye : public Collector {
  private:
   SentinelLook Ask(const Deadline& due, bool hurried);  // and posts it, as NodeEye does
   SentinelLook Query(const Deadline& deadline);
+  absl::StatusOr<Results> Run(const Deadline& deadline);  // SentinelBatch(), and the check of the rights
   void SayOnce(int unwatched);
   absl::Status StatusOf(const SentinelLook& look) const;
 
@@ -36,6 +38,8 @@ class SentinelEye : public Collector {
   std::vector<std::string> names_;  // of the masters to ask for
   bool told_ = false;               // that there are too many
   StartTime start_;
+  SettingsQuery rights_query_{/*read_settings=*/false, /*has_sentinels=*/true};
+  Seen<SentinelRights> peer_rights_;
 };
 
 // The batch that asks for `names`, and its answers taken apart. Exposed for tests. The names of all

@@ -14,9 +14,12 @@ SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels) : check_rig
 
 void SettingsQuery::Observe(const Info& info) {
   constexpr long long kMaxListedClients = 1000;  // A longer list could exceed the limit for the whole poll.
-  const bool needs_rights = check_rights_ && info.role == Role::kReplica && info.connected_clients <= kMaxListedClients;
-  if (needs_rights && !needs_rights_) next_.reset();
-  needs_rights_ = needs_rights;
+  std::optional<FailoverRequest> request;
+  if (info.role == Role::kReplica) request = FailoverRequest::kPromotion;
+  if (IsSentinel(info)) request = FailoverRequest::kVote;
+  if (!check_rights_ || info.connected_clients > kMaxListedClients) request.reset();
+  if (request && !request_) next_.reset();
+  request_ = request;
 }
 
 void SettingsQuery::AddTo(Batch& batch, Instant now) {
@@ -28,9 +31,9 @@ void SettingsQuery::AddTo(Batch& batch, Instant now) {
     listing.position = batch.size();
     batch.push_back(listing.command);
   }
-  if (needs_rights_ && now >= rights_after_) {
+  if (request_ && now >= rights_after_) {
     rights_position_ = batch.size();
-    std::ranges::move(RightsCommands(sentinel_users_), std::back_inserter(batch));
+    std::ranges::move(RightsCommands(*request_, sentinel_users_), std::back_inserter(batch));
   }
 }
 
@@ -51,7 +54,7 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
   if (rights_position_) {
     const Replies replies = Replies(results).subspan(*rights_position_);
     const UserNames presumed = sentinel_users_;
-    settings.rights = ParseRights(replies, sentinel_users_);
+    settings.rights = ParseRights(request_.value(), replies, sentinel_users_);
     if (sentinel_users_ != presumed)
       next_.reset();
     else if (std::ranges::any_of(replies, is_rejected))

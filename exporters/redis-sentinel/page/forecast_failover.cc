@@ -81,6 +81,33 @@ bool ReachEachOther(const Scenario& scenario, int needed) {
   });
 }
 
+// Returns whether enough Sentinels would vote. One that the others may not ask still counts its own vote if it leads.
+bool CheckVotingRights(const Scenario& scenario, int needed, Checklist& list) {
+  if (needed == 1) return true;
+  int granted = 0, unchecked = 0;
+  std::string denial;
+  for (auto* view : scenario.RemainingViews()) {
+    const SentinelRights& rights = view->peer_rights;
+    if (rights.state == SentinelRights::kDenied)
+      denial = "the Sentinels' user " + rights.user + " may not run " + rights.command + " on " + view->sentinel;
+    else
+      ++(rights.state == SentinelRights::kGranted ? granted : unchecked);
+  }
+  const int voters = granted + unchecked;
+  if (granted >= needed)
+    list.Met("voting_rights", "The Sentinels may ask each other for their votes.", scenario.ViewsPolled());
+  else if (voters >= needed)
+    list.Assume(
+        "The Sentinels may ask each other for their votes: in Redis 7, the exporter's rights +client|list +acl|dryrun "
+        "on them would check that.");
+  else if (voters + 1 == needed)
+    list.Unknown("voting_rights", "Not every Sentinel could win the election: " + denial + ".",
+                 "Grant that user +sentinel|is-master-down-by-addr on every Sentinel.");
+  else
+    FailWithoutFailover(scenario, "voting_rights", denial, list);
+  return voters >= needed;
+}
+
 // Returns whether the remaining Sentinels would promote a replica without delay.
 bool CheckQuorum(const Scenario& scenario, Checklist& list) {
   const QuorumState quorum = QuorumOf(scenario.set, scenario.failed);
@@ -105,7 +132,7 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
   }
   if (quorum.failover_possible.IsYes()) {
     list.Met("sentinel_quorum", counts, scenario.ViewsPolled());
-    return true;
+    return CheckVotingRights(scenario, quorum.needed, list);
   }
   if (scenario.set.views.empty() || (quorum.obstacle == nullptr && quorum.reachable < quorum.needed)) {
     list.Unknown("sentinel_quorum", "Too few of the remaining Sentinels respond to the exporter.",

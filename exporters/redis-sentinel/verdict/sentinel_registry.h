@@ -24,6 +24,7 @@ struct SentinelView {
   bool unreachable = false;             // The latest poll timed out or was refused.
   bool tilt = false;
   bool simulates_failure = false;  // It would crash during a failover that it leads.
+  SentinelRights peer_rights;
   Info::Number connections_total;
   bool reported_down_before = false;  // The previous poll had the flag s_down.
 };

@@ -25,7 +25,8 @@ struct Hosts {
   std::optional<NodeSettings> settings = NodeSettings{0, true, true, false, 0, 10};
   std::function<void(MasterView&)> adjust = [](auto&) {};
   std::set<std::string> in_tilt, set_to_crash;
-  std::map<std::string, ServerProperties> config;  // What CONFIG GET returns on each node.
+  std::map<std::string, SentinelRights> peer_rights;  // By Sentinel.
+  std::map<std::string, ServerProperties> config;     // What CONFIG GET returns on each node.
   std::optional<Info> behind_route;
   std::map<std::string, std::vector<std::string>> commands, users;  // What COMMAND LIST and ACL LIST return.
   std::function<std::vector<std::string>(double at)> route_hosts = [](double) { return std::vector<std::string>(); };
@@ -56,6 +57,7 @@ struct Hosts {
         auto& poll = std::get<SentinelLook>(e.seen);
         poll.info->tilt = in_tilt.contains(poll.sentinel);
         poll.info->simulated_failures = set_to_crash.contains(poll.sentinel);
+        if (peer_rights.contains(poll.sentinel)) poll.peer_rights = peer_rights.at(poll.sentinel);
         adjust(poll.views[0]);
         Step(d, {e});
       }
@@ -551,7 +553,7 @@ TEST(RedisForecast, QuickRebootNeedsPersistence) {
 }
 
 TEST(RedisForecast, TheSentinelsRightsAreCheckedOrAssumed) {
-  const auto assumes_rights = testing::Contains(testing::HasSubstr("+acl|dryrun"));
+  const auto assumes_rights = testing::Contains(testing::HasSubstr("may promote a replica"));
   Hosts hosts;
   hosts.settings->rights = {SentinelRights::kDenied, "sentinel", "CONFIG REWRITE"};
   EXPECT_EQ(hosts.Answer(k1), "promotion_rights failed");
@@ -566,6 +568,22 @@ TEST(RedisForecast, TheSentinelsRightsAreCheckedOrAssumed) {
   hosts.options.rpo_objective_seconds = 300;
   EXPECT_EQ(hosts.Answer(k1), "yes");
   EXPECT_THAT(hosts.Without(k1).assumptions, assumes_rights);
+}
+
+TEST(RedisForecast, EnoughSentinelsMustLetTheOthersAskForTheirVote) {
+  const auto assumes_rights = testing::Contains(testing::HasSubstr("may ask each other"));
+  const SentinelRights denied{SentinelRights::kDenied, "peer", "SENTINEL IS-MASTER-DOWN-BY-ADDR"};
+  Hosts hosts;
+  EXPECT_THAT(hosts.Without(k1).assumptions, assumes_rights);
+  hosts.peer_rights = {{kS1, denied}, {kS2, {SentinelRights::kGranted}}, {kS3, {SentinelRights::kGranted}}};
+  EXPECT_EQ(hosts.Answer(k1), "yes");
+  EXPECT_THAT(hosts.Without(k1).assumptions, testing::Not(assumes_rights));
+  hosts.peer_rights[kS2] = denied;
+  EXPECT_EQ(hosts.Answer(k1), "voting_rights unknown");
+  hosts.peer_rights[kS3] = denied;
+  EXPECT_EQ(hosts.Without(k1).after, After::kByHand);
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("peer may not run SENTINEL IS-MASTER-DOWN-BY-ADDR"));
+  EXPECT_EQ(hosts.Answer(k2), "yes");
 }
 
 TEST(RedisForecast, AScriptOfTheSentinelsNeedsAMeasuredFailover) {

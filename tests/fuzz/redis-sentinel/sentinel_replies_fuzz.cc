@@ -68,7 +68,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (auto* read : {ReadSettings, ReadCommands, ReadUsers}) read(reply.value_or(Reply()), settings);
     Require(settings.min_replicas_to_write.value_or(0) >= 0);
     UserNames users;
-    Require(ParseRights({&reply, 1}, users).state != SentinelRights::kGranted);
+    Require(ParseRights(FailoverRequest::kPromotion, {&reply, 1}, users).state != SentinelRights::kGranted);
     if (auto masters = ParseMasters(reply); masters.ok()) {
       for (auto& m : *masters) CheckInstance(master = m);
     }
