@@ -21,8 +21,7 @@ constexpr double kPagingSeconds = 60;  // The threshold of PostgresClientsBlocke
 // A leader pg1 and a standby pg2. `each_second` changes what they report, and posts further evidence.
 struct Cluster {
   DataSetOptions options = [] {
-    DataSetOptions o = TwoSites();
-    o.sites.resize(1);
+    DataSetOptions o = OneSite();
     o.sites[0].canary_interval = std::chrono::seconds(15);
     o.sites[0].route_interval = std::chrono::seconds(5);
     o.application.emplace().connection.user = "shop";
@@ -34,17 +33,16 @@ struct Cluster {
   double at = 0;
   double most_blocked_seconds = 0;
 
-  template <class Seen>
-  void Post(const std::string& eye, const std::string& member, Seen seen) {
-    set->Step({{eye, At(at), At(at)}, {"on-premise", member}, std::move(seen)}, NowAt(at));
+  void Post(const std::string& eye, const std::string& member, decltype(Evidence::seen) seen) {
+    Deliver(*set, EvidenceOf(eye, {"on-premise", member}, at, 0, std::move(seen)));
   }
   void Play(int seconds, const std::function<void(int)>& each_second) {
     if (!set) set.emplace(options);
     for (int second = 0; second < seconds; ++second) {
       each_second(second);
       for (int poll = 0; poll < 4; ++poll, at += 0.25) {
-        set->Step(SqlEvidence("pg1", at, 0, leader), NowAt(at));
-        set->Step(SqlEvidence("pg2", at, 0, standby), NowAt(at));
+        DeliverSql(*set, "pg1", at, 0, leader);
+        DeliverSql(*set, "pg2", at, 0, standby);
       }
       for (auto& blockage : Snapshot().clients.blockages)
         most_blocked_seconds = std::max(most_blocked_seconds, blockage.seconds);

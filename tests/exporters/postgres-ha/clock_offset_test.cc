@@ -80,24 +80,19 @@ TEST(ClockOffset, IsNeverWrongByMoreThanHalfTheShortestExchange) {
 TEST(ClockOffset, IsShownOfMembersThatAnswer) {
   const std::string name = "postgres_ha_clock_offset_seconds{";
   DataSet set(TwoSites());
-  auto page = [&](double at) {
-    Samples samples;
-    ShowMetrics(set.Snapshot(NowAt(at)), samples);
-    return RenderPage({&samples}, Format::kText);
-  };
   SqlLook look = Primary(1000);
   set.Step(SqlEvidence("pg2", 0, 0.01, look), NowAt(0));
-  EXPECT_EQ(page(0.1).find(name), std::string::npos);  // it did not tell
+  EXPECT_EQ(PageOf(set, 0.1).find(name), std::string::npos);  // it did not tell
   look.clock_offset_seconds = -0.75;
   set.Step(SqlEvidence("pg1", 0.2, 0.01, look), NowAt(0.2));
-  EXPECT_NE(page(0.3).find(name + "pg_cluster=\"sentinel\",target_site=\"on-premise\","
+  EXPECT_NE(PageOf(set, 0.3).find(name + "pg_cluster=\"sentinel\",target_site=\"on-premise\","
                                   "member=\"pg1\"} -0.75\n"),
             std::string::npos);
-  EXPECT_EQ(page(30).find(name), std::string::npos);  // nobody looked since
+  EXPECT_EQ(PageOf(set, 30).find(name), std::string::npos);  // nobody looked since
   set.Step(SqlEvidence("pg1", 30, 0.01, look), NowAt(30));
-  EXPECT_NE(page(30.1).find(name), std::string::npos);
+  EXPECT_NE(PageOf(set, 30.1).find(name), std::string::npos);
   set.Step(SqlEvidence("pg1", 31, 0.01, Failed(Answer::kTimeout)), NowAt(31));
-  EXPECT_EQ(page(31.1).find(name), std::string::npos);
+  EXPECT_EQ(PageOf(set, 31.1).find(name), std::string::npos);
 }
 
 }  // namespace clock_offset_test

@@ -53,7 +53,11 @@ struct Cluster {
   }
   SiteOptions& site() { return options.sites[0]; }
   PatroniMember& entry(int n) { return patroni.members.at(static_cast<std::size_t>(n - 1)); }
-  void StopEtcd(std::size_t n) { etcd[n - 1] = {etcd[n - 1].endpoint, false, {}, {}, {}, {}, {}, {}, {}, {}, {}, ""}; }
+  void StopEtcd(std::size_t n) {
+    const std::string endpoint = etcd.at(n - 1).endpoint;
+    etcd[n - 1] = EtcdLook();
+    etcd[n - 1].endpoint = endpoint;
+  }
   void RemovePatroni() {
     site().patroni.clear();
     site().etcd.endpoints.clear();
@@ -85,8 +89,8 @@ struct Cluster {
   }
 
   void Poll(DataSet& set, double at) const {
-    auto post = [&](const std::string& eye, auto look) {
-      set.Step({{eye, At(at), At(at + 0.01)}, {"on-premise", ""}, std::move(look)}, NowAt(at + 0.01));
+    auto post = [&](const std::string& eye, decltype(Evidence::seen) look) {
+      Deliver(set, EvidenceOf(eye, kOnPremise, at, 0.01, std::move(look)));
     };
     if (!options.sites[0].patroni.empty()) post("patroni", patroni);
     for (auto [name, look] : sql) {
@@ -95,15 +99,15 @@ struct Cluster {
         look.commits->standbys = senders;
       }
       if (!frozen.empty() && name != frozen) *look.position += static_cast<long long>(100 * at);
-      set.Step(SqlEvidence(name, at, 0.01, look), NowAt(at + 0.01));
+      DeliverSql(set, name, at, 0.01, look);
     }
     for (auto& [name, reported] : properties) {
       const CanaryLook canary{.answer = Answer::kAnswered,
                               .properties = std::make_shared<ReportedProperties>(reported)};
-      set.Step({{"canary " + name, At(at), At(at + 0.01)}, {"on-premise", name}, canary}, NowAt(at + 0.01));
+      Deliver(set, EvidenceOf("canary " + name, {"on-premise", name}, at, 0.01, canary));
     }
     for (auto& [name, canary] : canaries)
-      set.Step({{"canary " + name, At(at), At(at + 0.01)}, {"on-premise", name}, canary}, NowAt(at + 0.01));
+      Deliver(set, EvidenceOf("canary " + name, {"on-premise", name}, at, 0.01, canary));
     for (auto& look : etcd) post("etcd " + look.endpoint, look);
     for (auto& look : store) post("store " + look.address, look);
     for (auto& look : haproxies) post("haproxy " + look.name, look);

@@ -20,17 +20,6 @@ Samples Details(const std::string& member, const std::vector<absl::StatusOr<Rows
   return samples;
 }
 
-template <class T>
-Evidence Seen(double at, const std::string& eye, const MemberId& member, T look) {
-  Evidence e;
-  e.eye = eye;
-  e.member = member;
-  e.begin = At(at);
-  e.end = At(at + 0.01);
-  e.seen = std::move(look);
-  return e;
-}
-
 std::string Fixture(const std::string& name) {
   return SourceText("tests/exporters/postgres-ha/fixtures/" + name);
 }
@@ -56,7 +45,7 @@ void StepRoutes(DataSet& set, double end) {
   auto look = [&](double t, RouteKind kind, bool fresh, SqlLook landed) {
     landed.system_identifier = "7711047912498216873";
     landed.start_unix_seconds = -13.709;  // pg2's, in the recording
-    set.Step(Seen(t, RouteEyeName("on-premise", kind, fresh), {"on-premise", ""},
+    set.Step(EvidenceOf(RouteEyeName("on-premise", kind, fresh), {"on-premise", ""}, t, 0.01,
                   RouteLook{kind, fresh, landed}),
              NowAt(t));
   };
@@ -71,10 +60,7 @@ void StepRoutes(DataSet& set, double end) {
 
 void StepLock(DataSet& set) {
   auto lock = [&](double t, DcsLook::What what, const std::string& name) {
-    DcsLook look;
-    look.what = what;
-    look.name = name;
-    set.Step(Seen(t, "etcd_watch on-premise", {"on-premise", ""}, look), NowAt(t));
+    set.Step(LockEvidence(t, 0.01, what, name), NowAt(t));
   };
   lock(0, DcsLook::What::kConnected, "pg1");
   lock(28, DcsLook::What::kLockReleased, "pg1");
@@ -87,13 +73,7 @@ Evidence Patroni(double at) {
   look.asked = "10.0.0.1:8008";
   look.members = {{"pg1", "replica", "running", "10.0.0.1", "http://10.0.0.1:8008/patroni", 5432, 14},
                   {"pg2", "leader", "running", "10.0.0.2", "http://10.0.0.2:8008/patroni", 5432, 14}};
-  Evidence e;
-  e.eye = "patroni on-premise/10.0.0.1:8008";
-  e.member = {"on-premise", "pg1"};
-  e.begin = At(at);
-  e.end = At(at + 0.001);
-  e.seen = look;
-  return e;
+  return EvidenceOf("patroni on-premise/10.0.0.1:8008", {"on-premise", "pg1"}, at, 0.001, look);
 }
 
 // The recorded failover with data loss, what was lost of it, and the beginning of the next outage.
@@ -120,9 +100,7 @@ Samples Verdict() {
   cloud.clock_offset_seconds = -0.00125;
   set.Step(SqlEvidence("pgc1", end + 0.4, 0.01, cloud), NowAt(end + 0.4));
   set.Step(Patroni(end + 0.5), NowAt(end + 0.5));
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(end + 0.6)), samples);
-  return samples;
+  return MetricsOf(set, end + 0.6);
 }
 
 // A failover with a measured loss, as an earlier process left it behind.
@@ -138,9 +116,7 @@ Samples Loss() {
       "\"lost_seconds\":2.1,\"lost_low_seconds\":2,\"lost_high_seconds\":2.3,\"lost_bytes\":20352,"
       "\"lost_low_bytes\":19392,\"lost_high_bytes\":21000}]}]}";
   EXPECT_TRUE(set.Restore(facts, NowAt(0)).ok());
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(1)), samples);
-  return samples;
+  return MetricsOf(set, 1);
 }
 
 HaproxyLook Haproxy() {
@@ -169,19 +145,19 @@ Samples Healthy() {
   DataSetOptions options = Everything();
   options.name = "shop";
   DataSet set(options);
-  auto step = [&](const Evidence& e) { set.Step(e, NowAt(EndOf(e))); };
+  auto step = [&](const Evidence& e) { Deliver(set, e); };
   const MemberId site{"on-premise", ""}, pg1{"on-premise", "pg1"};
   step(SqlEvidence("pg1", 0, 0.01, Primary(2000, 14)));
   step(SqlEvidence("pg2", 0.02, 0.01, Standby(1900, 14)));
-  step(Seen(0.1, "haproxy on-premise", site, Haproxy()));
-  step(Seen(0.1, "etcd 10.0.0.21:2379", site, Etcd()));
+  step(EvidenceOf("haproxy on-premise", site, 0.1, 0.01, Haproxy()));
+  step(EvidenceOf("etcd 10.0.0.21:2379", site, 0.1, 0.01, Etcd()));
   auto described = [](const std::string& zone) {
     const ReportedProperties properties{{{"TimeZone", zone}, {"ssl", zone == "UTC" ? "on" : "off"}}, {}};
     return CanaryLook{.answer = Answer::kAnswered, .seconds = 0.02, .properties = std::make_shared<ReportedProperties>(properties)};
   };
-  step(Seen(0.1, "canary pg1", pg1, described("UTC")));
-  step(Seen(0.1, "canary pg2", {"on-premise", "pg2"}, described("Europe/Paris")));
-  step(Seen(0.1, "canary pg1", pg1, HeartbeatLook{true, 0.001}));
+  step(EvidenceOf("canary pg1", pg1, 0.1, 0.01, described("UTC")));
+  step(EvidenceOf("canary pg2", {"on-premise", "pg2"}, 0.1, 0.01, described("Europe/Paris")));
+  step(EvidenceOf("canary pg1", pg1, 0.1, 0.01, HeartbeatLook{true, 0.001}));
   Evidence patroni = Patroni(0.2);
   auto& look = std::get<PatroniLook>(patroni.seen);
   std::swap(look.members[0].role, look.members[1].role);
@@ -190,9 +166,7 @@ Samples Healthy() {
   look.history = {{13, 1000, kOrigin - 3600, "pg1"}};
   look.dcs_last_seen_unix_seconds = kOrigin;
   step(patroni);
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(0.3)), samples);
-  return samples;
+  return MetricsOf(set, 0.3);
 }
 
 // A stolen lock, recorded, with what was dropped.
@@ -200,30 +174,25 @@ Samples Stolen() {
   DataSetOptions options = TwoSites();
   options.name = "orders";
   DataSet set(options);
-  for (auto& evidence : Timeline("spat1")) set.Step(evidence, NowAt(EndOf(evidence)));
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(1e6)), samples);
-  return samples;
+  for (auto& evidence : Timeline("spat1")) Deliver(set, evidence);
+  return MetricsOf(set, 1e6);
 }
 
 // Sessions queue behind a lock, and fill a pool.
 Samples Blocked() {
-  DataSetOptions options = TwoSites();
+  DataSetOptions options = OneSite();
   options.name = "tickets";
-  options.sites.resize(1);
   options.sites[0].members.resize(1);
   options.application.emplace().connection.user = "shop";
   DataSet set(options);
   SqlLook leader = Primary(2000);
   leader.activity = Activity{LockQueue{30, 4711, "psql", "idle in transaction", "1", 95}};
   leader.health.emplace().barriers = {{"role shop", LoginBarrier::Reason::kConnectionLimit}};
-  for (double t = 0; t <= 20; t += 0.5) set.Step(SqlEvidence("pg1", t, 0.01, leader), NowAt(t + 0.01));
-  set.Step(Seen(20, "pgbouncer", {}, PoolerLook{"10.0.0.1:6432", {}, {{"shop", "shop", 12, 17.5}}}), NowAt(20.01));
+  for (double t = 0; t <= 20; t += 0.5) DeliverSql(set, "pg1", t, 0.01, leader);
+  set.Step(EvidenceOf("pgbouncer", {}, 20, 0.01, PoolerLook{"10.0.0.1:6432", {}, {{"shop", "shop", 12, 17.5}}}), NowAt(20.01));
   const ApplicationLook check{.sequence = SequenceUse{"orders_id_seq", 0.25}};
-  set.Step(Seen(20, "application", {}, check), NowAt(20.01));
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(20.1)), samples);
-  return samples;
+  set.Step(EvidenceOf("application", {}, 20, 0.01, check), NowAt(20.01));
+  return MetricsOf(set, 20.1);
 }
 
 std::string Page() {

@@ -327,26 +327,17 @@ TEST(HaproxyMismatch, SaysWhyNothingIsCompared) {
 // As the verdict wires it: roles come from SQL, and go when SQL is silent.
 TEST(HaproxyMismatch, FollowsTheVerdict) {
   DataSet set(Options());
-  auto page = [&](double at) {
-    Samples samples;
-    ShowMetrics(set.Snapshot(NowAt(at)), samples);
-    return RenderPage({&samples}, Format::kText);
-  };
-  Evidence e;
-  e.member = {"on-premise", ""};
-  e.seen = Recorded("normal");
   set.Step(SqlEvidence("pg1", 0.1, 0.01, Primary(100)), NowAt(0.2));
   set.Step(SqlEvidence("pg2", 0.1, 0.01, Standby(100)), NowAt(0.2));
-  e.begin = e.end = At(0.3);
-  set.Step(e, NowAt(0.3));
+  Deliver(set, EvidenceOf("haproxy", kOnPremise, 0.3, 0, Recorded("normal")));
   const std::string pg1 = "proxy=\"primary\",server=\"pg1\",member=\"pg1\"} ";
   const std::string pg2 = "proxy=\"primary\",server=\"pg2\",member=\"pg2\"} ";
-  EXPECT_THAT(page(0.4), HasSubstr(pg1 + "0"));
-  EXPECT_THAT(page(0.4), HasSubstr(pg2 + "0"));
+  EXPECT_THAT(PageOf(set, 0.4), HasSubstr(pg1 + "0"));
+  EXPECT_THAT(PageOf(set, 0.4), HasSubstr(pg2 + "0"));
   set.Step(SqlEvidence("pg1", 0.5, 0.01, Failed(Answer::kRefused)), NowAt(0.6));
   set.Step(SqlEvidence("pg2", 0.5, 0.01, Primary(100, 2)), NowAt(0.6));
-  EXPECT_THAT(page(0.7), Not(HasSubstr(pg1)));
-  EXPECT_THAT(page(0.7), HasSubstr(pg2 + "1"));
+  EXPECT_THAT(PageOf(set, 0.7), Not(HasSubstr(pg1)));
+  EXPECT_THAT(PageOf(set, 0.7), HasSubstr(pg2 + "1"));
 }
 
 }  // namespace haproxy_facts_test

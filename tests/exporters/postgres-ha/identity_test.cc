@@ -25,8 +25,7 @@ SqlLook Of(const std::string& identifier, SqlLook look) {
 }
 
 DataSetOptions OneSite(const std::vector<Server>& servers, bool patroni = false) {
-  DataSetOptions options = TwoSites();
-  options.sites.resize(1);
+  DataSetOptions options = ::OneSite();
   options.sites[0].members.clear();
   for (auto& server : servers) options.sites[0].members.push_back({server.name, server.name, 5432});
   if (patroni) options.sites[0].patroni = {"http://pg1:8008"};
@@ -47,7 +46,7 @@ struct Cluster {
       double at = t;
       for (auto& server : servers) {
         if (server.look.position && server.look.replay_delay_seconds == 0) *server.look.position += 100;
-        set.Step(SqlEvidence(server.name, at, 0.005, server.look), NowAt(at + 0.005));
+        DeliverSql(set, server.name, at, 0.005, server.look);
         at += 0.01;
       }
     }
@@ -119,9 +118,7 @@ TEST(Identity, PatroniDecidesEvenAgainstAClusterWithAStandby) {
       {"sub3", Of("8000", Primary(5))}, {"sub4", Of("8000", Standby(5))}, {"pg1", Primary(1000)}};
   Cluster c{servers, DataSet(OneSite(servers, true))};
   c.Run(1);
-  PatroniLook list;
-  list.alive = list.has_cluster = true;
-  list.members = {{"pg1", "leader", "running", "pg1", "", 5432, 1}};
+  PatroniLook list = PatroniList({{"pg1", "leader", "running", "pg1", "", 5432, 1}});
   c.set.Step({{"patroni", At(c.t), At(c.t)}, {"on-premise", ""}, list}, NowAt(c.t));
   c.Run(2);
   EXPECT_EQ(c.Snapshot().state.holder, "pg1");

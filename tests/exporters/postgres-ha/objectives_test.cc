@@ -8,31 +8,15 @@ namespace objectives_test {
 
 using testing::HasSubstr;
 
-std::string PageOf(const DataSet& set, double at = 0) {
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(at)), samples);
-  return RenderPage({&samples}, Format::kText);
-}
-
 std::string Expected(const std::string& site, int count) {
   return "postgres_ha_expected_members{pg_cluster=\"sentinel\",target_site=\"" + site + "\"} " +
          std::to_string(count) + "\n";
 }
 
 Evidence Listed(double at, const std::vector<std::string>& names) {
-  PatroniLook look;
-  look.alive = look.has_cluster = true;
-  for (auto& name : names) {
-    PatroniMember member;
-    member.name = name;
-    look.members.push_back(member);
-  }
-  Evidence e;
-  e.eye = "patroni cloud";
-  e.member = {"cloud", ""};
-  e.begin = e.end = At(at);
-  e.seen = look;
-  return e;
+  PatroniLook look = PatroniList({});
+  for (auto& name : names) look.members.emplace_back().name = name;
+  return EvidenceOf("patroni cloud", {"cloud", ""}, at, 0, look);
 }
 
 TEST(Objectives, AreOnThePageBeforeAnythingWasSeen) {
@@ -107,13 +91,13 @@ TEST(Objectives, ARetiredMemberIsNotExpected) {
     for (double at = 0; at < 60; at += 1) {
       const bool gone = at >= 10;
       set.Step(at < 40 ? Listed(at, {"pgc1", "pgc2", "pgc3"}) : Listed(at, {"pgc1", "pgc2"}), NowAt(at));
-      set.Step(SqlEvidence("pgc1", at, 0.01, Primary(1000)), NowAt(at + 0.01));
-      set.Step(SqlEvidence("pgc2", at, 0.01, c.others_left || !gone ? Standby(1000) : Failed(Answer::kTimeout)), NowAt(at + 0.01));
-      set.Step(SqlEvidence("pgc3", at, 0.01, gone ? Failed(Answer::kRefused, c.told_to_stop && at < 11) : Standby(1000)), NowAt(at + 0.01));
+      DeliverSql(set, "pgc1", at, 0.01, Primary(1000));
+      DeliverSql(set, "pgc2", at, 0.01, c.others_left || !gone ? Standby(1000) : Failed(Answer::kTimeout));
+      DeliverSql(set, "pgc3", at, 0.01, gone ? Failed(Answer::kRefused, c.told_to_stop && at < 11) : Standby(1000));
     }
     EXPECT_THAT(PageOf(set, 60), HasSubstr(Expected("cloud", c.expected))) << c.name;
     // It is back.
-    set.Step(SqlEvidence("pgc3", 60, 0.01, Standby(1000)), NowAt(60.01));
+    DeliverSql(set, "pgc3", 60, 0.01, Standby(1000));
     EXPECT_THAT(PageOf(set, 60.02), HasSubstr(Expected("cloud", 3))) << c.name;
   }
 }
@@ -127,9 +111,9 @@ TEST(Objectives, ARetiredMemberMayLeaveItsSiteEmpty) {
       listed.member.site = "on-premise";
       for (auto& member : std::get<PatroniLook>(listed.seen).members) member.site = member.name == "pgc2" ? "cloud" : "on-premise";
       set.Step(listed, NowAt(at));
-      set.Step(SqlEvidence("pg1", at, 0.01, Primary(1000)), NowAt(at + 0.01));
-      set.Step(SqlEvidence("pg2", at, 0.01, others_left || at < 10 ? Standby(1000) : Failed(Answer::kTimeout)), NowAt(at + 0.01));
-      set.Step(SqlEvidence("pgc2", at, 0.01, at < 10 ? Standby(1000) : Failed(Answer::kRefused, at < 11)), NowAt(at + 0.01));
+      DeliverSql(set, "pg1", at, 0.01, Primary(1000));
+      DeliverSql(set, "pg2", at, 0.01, others_left || at < 10 ? Standby(1000) : Failed(Answer::kTimeout));
+      DeliverSql(set, "pgc2", at, 0.01, at < 10 ? Standby(1000) : Failed(Answer::kRefused, at < 11));
     }
     EXPECT_THAT(PageOf(set, 60), HasSubstr(Expected("cloud", others_left ? 1 : 2))) << others_left;  // pgc1 is configured
   }

@@ -21,14 +21,9 @@ std::string Recorded(const std::string& name) {
 
 // What the Patroni of `member` says at `t`.
 Evidence Patroni(const std::string& member, double t, PatroniLook look) {
-  Evidence e;
-  e.member = {member.starts_with("pgc") ? "cloud" : "on-premise", member};
-  e.eye = "patroni " + e.member.site + "/" + member;
-  e.begin = At(t);
-  e.end = At(t + 0.002);
+  const MemberId id = {member.starts_with("pgc") ? "cloud" : "on-premise", member};
   look.alive = true;
-  e.seen = std::move(look);
-  return e;
+  return EvidenceOf("patroni " + id.site + "/" + member, id, t, 0.002, std::move(look));
 }
 
 // The recorded /cluster, /config and /patroni of a Patroni, and `history`.
@@ -53,12 +48,8 @@ struct Scene {
     Step(SqlEvidence("pg2", t + 0.01, 0.005, Standby(1000)));
     Step(SqlEvidence("pgc1", t + 0.02, 0.005, Standby(1000)));
   }
-  void Step(const Evidence& e) { set.Step(e, NowAt(EndOf(e))); }
-  std::string PageAt(double t) const {
-    Samples samples;
-    ShowMetrics(set.Snapshot(NowAt(t)), samples);
-    return RenderPage({&samples}, Format::kText);
-  }
+  void Step(const Evidence& e) { Deliver(set, e); }
+  std::string PageAt(double t) const { return PageOf(set, t); }
 };
 
 std::string OfSite(const std::string& metric, const std::string& site, const std::string& value) {
@@ -247,9 +238,7 @@ TEST(PatroniFacts, ASeedHasNoMember) {
 TEST(PatroniFacts, ASiteThatIsNoLongerConfiguredIsNotShown) {
   Scene scene;
   scene.Step(Patroni("pgc1", 0, Whole("normal.pgc1")));
-  DataSetOptions options = TwoSites();
-  options.sites.pop_back();
-  scene.set.Configure(options);
+  scene.set.Configure(OneSite());
   EXPECT_THAT(scene.PageAt(1), Not(HasSubstr("target_site=\"cloud\"")));
 }
 

@@ -12,8 +12,7 @@ using testing::IsEmpty;
 const HostPort kService{"main-pods", 5432};
 
 DataSetOptions BehindService() {
-  DataSetOptions options = TwoSites();
-  options.sites.resize(1);
+  DataSetOptions options = OneSite();
   options.sites[0].members = {{"main", kService.host, kService.port}};
   options.sites[0].failover_time = std::chrono::seconds(60);
   return options;

@@ -25,16 +25,22 @@ DataSetOptions TwoSites() {
   return o;
 }
 
+DataSetOptions OneSite() {
+  DataSetOptions options = TwoSites();
+  options.sites.resize(1);
+  return options;
+}
+
+Evidence EvidenceOf(const std::string& eye, const MemberId& member, double begin, double took,
+                    decltype(Evidence::seen) seen) {
+  return {{eye, At(begin), At(begin + took)}, member, std::move(seen)};
+}
+
 Evidence SqlEvidence(const std::string& member, double begin, double took, SqlLook look) {
-  Evidence e;
-  e.member = {member.starts_with("pgc") ? "cloud" : "on-premise", member};
-  e.eye = PostgresEyeName(e.member);
-  e.begin = At(begin);
-  e.end = At(begin + took);
+  const MemberId id = {member.starts_with("pgc") ? "cloud" : "on-premise", member};
   // Each member is a server of its own, also where a test gives no start.
   if (look.start_unix_seconds == 1) look.start_unix_seconds += static_cast<double>(member.back()) / 1000 + (member.size() > 3 ? 0.5 : 0);
-  e.seen = std::move(look);
-  return e;
+  return EvidenceOf(PostgresEyeName(id), id, begin, took, std::move(look));
 }
 
 SqlLook Primary(long long position, int timeline, double start) {
@@ -59,6 +65,40 @@ SqlLook Failed(Answer answer, bool goodbye) {
   look.answer = answer;
   look.goodbye = goodbye;
   return look;
+}
+
+PatroniLook PatroniList(std::vector<PatroniMember> members) {
+  PatroniLook look;
+  look.alive = look.has_cluster = true;
+  look.members = std::move(members);
+  return look;
+}
+
+Evidence LockEvidence(double at, double took, DcsLook::What what, const std::string& name) {
+  DcsLook look;
+  look.what = what;
+  look.name = name;
+  return EvidenceOf("etcd_watch on-premise", kOnPremise, at, took, look);
+}
+
+void Deliver(DataSet& set, Evidence evidence) {
+  const Now now = NowAt(EndOf(evidence));
+  set.Step(std::move(evidence), now);
+}
+
+void DeliverSql(DataSet& set, const std::string& member, double begin, double took, SqlLook look) {
+  Deliver(set, SqlEvidence(member, begin, took, std::move(look)));
+}
+
+Samples MetricsOf(const DataSet& set, double at) {
+  Samples samples;
+  ShowMetrics(set.Snapshot(NowAt(at)), samples);
+  return samples;
+}
+
+std::string PageOf(const DataSet& set, double at) {
+  const Samples samples = MetricsOf(set, at);
+  return RenderPage({&samples}, Format::kText);
 }
 
 namespace {

@@ -32,11 +32,7 @@ struct Watch {
 
   bool See(double begin, double took, RouteKind kind, bool fresh, SqlLook landed,
            const std::string& on = "pg1", const std::string& site = "on-premise") {
-    Evidence e;
-    e.eye = RouteEyeName(site, kind, fresh);
-    e.member = {site, ""};
-    e.begin = At(begin);
-    e.end = At(begin + took);
+    const Evidence e = EvidenceOf(RouteEyeName(site, kind, fresh), {site, ""}, begin, took, {});
     const RouteLook look = routes.Judge(site, {kind, fresh, landed}, e.end);
     const Landing landed_on = landed.answer != Answer::kAnswered ? Landing{}
                               : on == "foreign"                  ? Landing{Landing::Kind::kForeign}

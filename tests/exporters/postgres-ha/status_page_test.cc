@@ -20,9 +20,9 @@ Report After(const SqlLook& pg1, const SqlLook& pg2 = Standby(1000), const std::
     const bool well = at < 10;
     const std::pair<std::string, SqlLook> looks[] = {
         {"pg1", well ? Primary(1000) : pg1}, {"pg2", well ? Standby(1000) : pg2}, {"pgc1", Standby(1000)}};
-    for (auto& [member, look] : looks) set.Step(SqlEvidence(member, at, 0.005, look), NowAt(at + 0.005));
+    for (auto& [member, look] : looks) DeliverSql(set, member, at, 0.005, look);
   }
-  for (auto& e : more) set.Step(e, NowAt(EndOf(e)));
+  for (auto& e : more) Deliver(set, e);
   return Describe(set, NowAt(20));
 }
 
@@ -68,8 +68,8 @@ TEST(PostgresReport, NamesTheErrorOfNewSessions) {
   for (Answer met : {Answer::kFull, Answer::kTimeout, Answer::kDenied}) {
     DataSet set(TwoSites());
     for (double at = 0; at < 40; at += 0.25) {
-      set.Step(SqlEvidence("pg1", at, 0.005, Primary(1000)), NowAt(at + 0.005));
-      set.Step(SqlEvidence("pg2", at, 0.005, Standby(1000)), NowAt(at + 0.005));
+      DeliverSql(set, "pg1", at, 0.005, Primary(1000));
+      DeliverSql(set, "pg2", at, 0.005, Standby(1000));
       if (std::fmod(at, 2) != 0) continue;
       Evidence canary = SqlEvidence("pg1", at + 0.01, 0.01, {});
       canary.eye = "canary";
@@ -109,21 +109,15 @@ TEST(PostgresReport, NamesAnEtcdWithoutItsMajority) {
   options.sites[0].etcd.endpoints = {"http://10.0.0.7:2379", "http://10.0.0.8:2379", "http://10.0.0.9:2379"};
   DataSet set(options);
   for (double at = 0; at < 20; at += 0.25) {
-    set.Step(SqlEvidence("pg1", at, 0.005, at < 10 ? Primary(1000) : Standby(1000)), NowAt(at + 0.005));
-    set.Step(SqlEvidence("pg2", at, 0.005, Standby(1000)), NowAt(at + 0.005));
+    DeliverSql(set, "pg1", at, 0.005, at < 10 ? Primary(1000) : Standby(1000));
+    DeliverSql(set, "pg2", at, 0.005, Standby(1000));
   }
   for (std::string host : {"10.0.0.7", "10.0.0.8", "10.0.0.9"}) {
-    Evidence e;
-    e.member = {"on-premise", ""};
-    e.eye = "etcd " + host;
-    e.begin = At(19);
-    e.end = At(19.1);
     EtcdLook look;
     look.endpoint = host + ":2379";
     look.answered = host == "10.0.0.9";
     if (look.answered) look.healthy = look.has_leader = false;
-    e.seen = look;
-    set.Step(e, NowAt(19.1));
+    Deliver(set, EvidenceOf("etcd " + host, kOnPremise, 19, 0.1, look));
   }
   const Report report = Describe(set, NowAt(20));
   ASSERT_GE(report.now.rows.size(), 3u);
@@ -140,8 +134,8 @@ TEST(PostgresReport, NamesAnEtcdThatRejectsWrites) {
     options.sites[0].etcd.endpoints = {"http://10.0.0.7:2379", "http://10.0.0.8:2379", "http://10.0.0.9:2379"};
     DataSet set(options);
     for (double at = 0; at < 20; at += 0.25) {
-      set.Step(SqlEvidence("pg1", at, 0.005, leads || at < 10 ? Primary(1000) : Standby(1000)), NowAt(at + 0.005));
-      set.Step(SqlEvidence("pg2", at, 0.005, Standby(1000)), NowAt(at + 0.005));
+      DeliverSql(set, "pg1", at, 0.005, leads || at < 10 ? Primary(1000) : Standby(1000));
+      DeliverSql(set, "pg2", at, 0.005, Standby(1000));
     }
     for (std::string host : {"10.0.0.7", "10.0.0.8", "10.0.0.9"}) {
       EtcdLook look;
@@ -164,7 +158,7 @@ TEST(PostgresReport, NamesAnEtcdThatRejectsWrites) {
 // A wrong password is the most common mistake at installation and at each rotation.
 TEST(PostgresReport, ReportsAWrongPassword) {
   DataSet set(TwoSites());
-  for (auto* member : {"pg1", "pg2", "pgc1"}) set.Step(SqlEvidence(member, 0, 0.005, Denied()), NowAt(0.005));
+  for (auto* member : {"pg1", "pg2", "pgc1"}) DeliverSql(set, member, 0, 0.005, Denied());
   const Report denied = Describe(set, NowAt(0.1));
   EXPECT_EQ(denied.now.grade, Grade::kUnknown);
   EXPECT_EQ(RowOf(denied.now, "Why"),
@@ -177,23 +171,16 @@ TEST(PostgresReport, ReportsAWrongPassword) {
 // in its last half second.
 Report LostSite(long long written, double end) {
   DataSet set(TwoSites());
-  PatroniLook list;
-  list.alive = list.has_cluster = true;
-  list.members = {{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1},
-                  {"pg2", "replica", "running", "10.0.0.2", "", 5432, 1}};
-  Evidence patroni;
-  patroni.eye = "patroni on-premise";
-  patroni.member = {"on-premise", ""};
-  patroni.begin = patroni.end = At(0);
-  patroni.seen = list;
-  set.Step(patroni, NowAt(0));
+  PatroniLook list = PatroniList(
+      {{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1}, {"pg2", "replica", "running", "10.0.0.2", "", 5432, 1}});
+  Deliver(set, EvidenceOf("patroni on-premise", kOnPremise, 0, 0, list));
   for (double at = 0; at < end; at += 0.25)
     for (std::string member : {"pg1", "pg2", "pgc1"}) {
       const SqlLook look = member == "pgc1"  ? Standby(1000)
                            : at >= 10        ? Failed(Answer::kTimeout)
                            : member == "pg1" ? Primary(at < 9.5 ? 1000 : 1000 + written)
                                              : Standby(1000);
-      set.Step(SqlEvidence(member, at, 0.005, look), NowAt(at + 0.005));
+      DeliverSql(set, member, at, 0.005, look);
     }
   return Describe(set, NowAt(end));
 }
@@ -223,16 +210,9 @@ TEST(PostgresReport, PageLogAndMetricsShareTheirWording) {
     DataSet set(TwoSites());
     for (double at = 0; at < 20; at += 0.25)
       for (std::string member : {"pg1", "pg2", "pgc1"})
-        set.Step(SqlEvidence(member, at, 0.005,
-                             member != "pg1" ? Standby(1000)
-                             : at < 10       ? Primary(1000)
-                                             : Failed(answer)),
-                 NowAt(at + 0.005));
-    const Now now = NowAt(20);
-    Samples samples;
-    ShowMetrics(set.Snapshot(now), samples);
-    const std::string page = RenderPage({&samples}, Format::kText);
-    const Report report = Describe(set, now);
+        DeliverSql(set, member, at, 0.005, member != "pg1" ? Standby(1000) : at < 10 ? Primary(1000) : Failed(answer));
+    const std::string page = PageOf(set, 20);
+    const Report report = Describe(set, NowAt(20));
     const std::string is(cause::Of(answer)->is);
     EXPECT_THAT(page, HasSubstr("ha_cause_info{service=\"postgres\",scope=\"sentinel\",who=\"pg1\",cause=\"" +
                                 std::string(cause::Of(answer)->name) + "\",is=\"" + is + "\"} 1"));
@@ -265,7 +245,7 @@ TEST(PostgresReport, BlamesASilentEtcdOnlyWhileAMemberOnItsSiteResponds) {
       const std::pair<std::string, SqlLook> looks[] = {{"pg1", at < 10 ? Primary(1000) : gone},
                                                        {"pg2", at < 10 || standby_responds ? Standby(1000) : gone},
                                                        {"pgc1", Standby(1000)}};
-      for (auto& [member, look] : looks) set.Step(SqlEvidence(member, at, 0.005, look), NowAt(at + 0.005));
+      for (auto& [member, look] : looks) DeliverSql(set, member, at, 0.005, look);
     }
     EtcdLook silent;
     silent.endpoint = "10.0.0.7:2379";

@@ -139,13 +139,7 @@ Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<st
       if (auto config = ParsePatroniConfig(told.config); config.ok()) look->config = *config;
       if (auto status = ParsePatroniStatus(told.status); status.ok()) look->watchdog_failed = status->watchdog_failed;
       look->asked = "127.0.0.1:28002";
-      Evidence e;
-      e.eye = "patroni home/10.0.0.1:8008";
-      e.member = {"home", ""};
-      e.begin = At(t);
-      e.end = At(t + 0.01);
-      e.seen = *look;
-      set.Step(e, NowAt(t + 0.01));
+      Deliver(set, EvidenceOf("patroni home/10.0.0.1:8008", {"home", ""}, t, 0.01, *look));
     }
     std::vector<std::pair<MemberId, std::string>> asked;
     for (auto& [id, m] : set.members().all())
@@ -157,13 +151,7 @@ Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<st
       if ((refuses == Refuses::kLeader && leads) ||
           (refuses == Refuses::kOthers && !leads && look.answer == Answer::kAnswered))
         look = Failed(Answer::kDenied);
-      Evidence e;
-      e.eye = PostgresEyeName(id);
-      e.member = id;
-      e.begin = At(t + 0.02);
-      e.end = At(t + 0.03);
-      e.seen = look;
-      set.Step(e, NowAt(t + 0.03));
+      Deliver(set, EvidenceOf(PostgresEyeName(id), id, t + 0.02, 0.01, look));
     }
   }
   const Now now = NowAt(16);
@@ -173,9 +161,7 @@ Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<st
   if (line.split_brain) verdicts["split"] = "yes";
   const Grade next = Describe(set, now).next.grade;
   if (next == Grade::kGood) verdicts["survives"] = "yes";
-  Samples samples;
-  ShowMetrics(set.Snapshot(now), samples);
-  std::istringstream page(RenderPage({&samples}, Format::kText));
+  std::istringstream page(PageOf(set, 16));
   for (std::string row; std::getline(page, row);)
     for (std::string name :
          {"postgres_ha_patroni_failover_candidates", "postgres_ha_patroni_role_disagreement",
@@ -235,10 +221,24 @@ TEST(UnknownWords, FromPatroniChangeNoConclusion) {
 // --- PostgreSQL
 
 TEST(UnknownWords, FromPostgresNeverYieldALeader) {
-  // A response of PostgreSQL 15.
+  // Responses of PostgreSQL 15, by column. The other columns are NULL.
+  const auto row_of = [](const std::map<std::size_t, std::string>& fields) {
+    Row row(15);
+    for (auto& [column, field] : fields) row.at(column) = field;
+    return row;
+  };
   const Row answers[] = {
-      {"f", {}, "83886496", {}, "000000010000000000000005", {}, {}, {}, "1795379426.56", {}, "745", {}, {}, {}, ""},
-      {"t", {}, "83886496", "83886496", {}, "1", "1", "1795379420.1", "1795379426.56", {}, {}, {}, "f", "0", ""}};
+      row_of({{0, "f"}, {2, "83886496"}, {4, "000000010000000000000005"}, {8, "1795379426.56"}, {10, "745"}, {14, ""}}),
+      row_of({{0, "t"},
+              {2, "83886496"},
+              {3, "83886496"},
+              {5, "1"},
+              {6, "1"},
+              {7, "1795379420.1"},
+              {8, "1795379426.56"},
+              {12, "f"},
+              {13, "0"},
+              {14, ""}})};
   for (auto& row : answers) {
     SqlLook known;
     known.answer = Answer::kAnswered;

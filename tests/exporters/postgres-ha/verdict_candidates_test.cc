@@ -11,13 +11,13 @@ namespace verdict_candidates_test {
 using State = OutageWatch::State;
 
 PatroniMember Listed(const std::string& name, const std::string& role, const std::string& state = "running") {
-  PatroniMember m;
-  m.name = name;
-  m.role = role;
-  m.state = state;
-  m.host = "10.0.0." + name.substr(2);
-  m.port = 5432;
-  return m;
+  return {.name = name,
+          .role = role,
+          .state = state,
+          .host = "10.0.0." + name.substr(2),
+          .api_url = "",
+          .port = 5432,
+          .timeline = {}};
 }
 
 // One site with pg1 and pg2, which are polled every 250 ms. Its Patroni is polled every 2 s.
@@ -30,38 +30,20 @@ struct Site {
   void Run(double from, double to) {
     for (double t = from; t < to - 1e-9; t += 0.25) {
       if (!patroni.empty() && std::fmod(t, 2) == 0) List(t);
-      set.Step(SqlEvidence("pg1", t, 0.005, pg1), NowAt(t + 0.005));
-      set.Step(SqlEvidence("pg2", t + 0.01, 0.005, pg2), NowAt(t + 0.015));
+      DeliverSql(set, "pg1", t, 0.005, pg1);
+      DeliverSql(set, "pg2", t + 0.01, 0.005, pg2);
     }
   }
   void List(double t) {
-    Evidence e;
-    e.eye = "patroni on-premise/a:1";
-    e.member = {"on-premise", ""};
-    e.begin = At(t);
-    e.end = At(t + 0.001);
-    PatroniLook look;
-    look.alive = look.has_cluster = true;
-    look.members = patroni;
-    e.seen = look;
-    set.Step(e, NowAt(t + 0.001));
+    Deliver(set, EvidenceOf("patroni on-premise/a:1", kOnPremise, t, 0.001, PatroniList(patroni)));
   }
   bool Down(double at) const { return set.postgres().Known(NowAt(at)) && set.postgres().open_outage(); }
   bool Up(double at) const { return set.postgres().Known(NowAt(at)) && set.postgres().state() == State::kUp; }
   bool LeaderIsElsewhere(double at) const {
-    Samples samples;
-    ShowMetrics(set.Snapshot(NowAt(at)), samples);
-    return RenderPage({&samples}, Format::kText).find("leader_elsewhere{pg_cluster=\"sentinel\"} 1\n") !=
-           std::string::npos;
+    return PageOf(set, at).find("leader_elsewhere{pg_cluster=\"sentinel\"} 1\n") != std::string::npos;
   }
   bool Unknown(double at) const { return !set.postgres().Known(NowAt(at)) && !set.postgres().open_outage(); }
 };
-
-DataSetOptions OneSite() {
-  DataSetOptions o = TwoSites();
-  o.sites.pop_back();
-  return o;
-}
 
 const std::vector<PatroniMember> kPg1Leads = {Listed("pg1", "leader"), Listed("pg2", "replica")};
 const std::vector<PatroniMember> kPg2Leads = {Listed("pg1", "replica"), Listed("pg2", "leader")};
@@ -149,7 +131,7 @@ TEST(Candidates, LeaderWithoutAddressIsAnOutageOnlyIfDown) {
     if (!runs) site.patroni[0].state = "crashed";
     for (double t = 0; t < 20; t += 0.25) {
       if (std::fmod(t, 2) == 0) site.List(t);
-      site.set.Step(SqlEvidence("pg2", t + 0.01, 0.005, Standby(1)), NowAt(t + 0.015));
+      DeliverSql(site.set, "pg2", t + 0.01, 0.005, Standby(1));
     }
     EXPECT_EQ(site.Unknown(20), runs);
     EXPECT_EQ(site.Down(20), !runs);

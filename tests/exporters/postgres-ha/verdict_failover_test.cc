@@ -28,16 +28,10 @@ Evidence PushedHistory(double at, std::vector<Promotion> history) {
   return SeenAt(at, look);
 }
 
-std::string PageOf(const DataSet& set, double at) {
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(at)), samples);
-  return RenderPage({&samples}, Format::kText);
-}
-
 struct Looks {
   DataSet set{TwoSites()};
   void At(double t, const std::string& member, SqlLook look) {
-    set.Step(SqlEvidence(member, t, 0.005, std::move(look)), NowAt(t + 0.005));
+    DeliverSql(set, member, t, 0.005, std::move(look));
   }
 };
 
@@ -45,7 +39,7 @@ struct Looks {
 // rows, from 4.0203 to 6.1804 s.
 void ExpectTheRecordedLoss(Evidence (*history)(double, std::vector<Promotion>)) {
   DataSet set(TwoSites());
-  for (auto& evidence : Timeline("kl1")) set.Step(evidence, NowAt(EndOf(evidence)));
+  for (auto& evidence : Timeline("kl1")) Deliver(set, evidence);
   ASSERT_EQ(set.postgres().failovers().size(), 1u);
   FailoverFact before = set.postgres().failovers().back();
   EXPECT_LE(*before.loss.low_bytes, 20'352);
@@ -70,7 +64,7 @@ TEST(Succession, TheRecordedLossIsMeasuredByWhatEtcdPushes) {
 
 TEST(Succession, RecordedSwitchoversLoseNothingAndSaySo) {
   DataSet set(TwoSites());
-  for (auto& evidence : Timeline("sw1")) set.Step(evidence, NowAt(EndOf(evidence)));
+  for (auto& evidence : Timeline("sw1")) Deliver(set, evidence);
   auto& fact = set.postgres().failovers().back();
   EXPECT_EQ(fact.loss.bytes, 0);
   EXPECT_EQ(fact.loss.high_bytes, 0);
@@ -82,7 +76,7 @@ TEST(Succession, RecordedSwitchoversLoseNothingAndSaySo) {
 // holder never changed, yet what pg2 had written is gone.
 TEST(Succession, AStolenLockIsAnIncidentWithItsOwnLoss) {
   DataSet set(TwoSites());
-  for (auto& evidence : Timeline("spat1")) set.Step(evidence, NowAt(EndOf(evidence)));
+  for (auto& evidence : Timeline("spat1")) Deliver(set, evidence);
   EXPECT_TRUE(set.postgres().failovers().empty());
   auto& incident = set.history().incidents().by_kind().at("timeline_regression");
   EXPECT_EQ(incident.count, 1);
@@ -129,15 +123,7 @@ TEST(Succession, AHolderThatIsUndoneLosesAllItWrote) {
 TEST(Succession, ARequestIsForTheLeaderItWasMadeOf) {
   Looks looks;
   auto lock = [&](double t, DcsLook::What what, const std::string& name) {
-    Evidence e;
-    e.eye = "etcd_watch on-premise";
-    e.member = {"on-premise", ""};
-    e.begin = e.end = At(t);
-    DcsLook look;
-    look.what = what;
-    look.name = name;
-    e.seen = look;
-    looks.set.Step(e, NowAt(t));
+    Deliver(looks.set, LockEvidence(t, 0, what, name));
   };
   auto run = [&](double from, double to, const SqlLook& pg1, const SqlLook& pg2) {
     for (double t = from; t < to - 1e-9; t += 0.25) {
@@ -168,7 +154,7 @@ TEST(Succession, ARequestIsForTheLeaderItWasMadeOf) {
 // 18. What the old site has beyond the fork is its own.
 TEST(Succession, TheRecordedSiteThatCameBackIsDivergedAndItsLagGrows) {
   DataSet set(TwoSites());
-  for (auto& evidence : Timeline("site")) set.Step(evidence, NowAt(EndOf(evidence)));
+  for (auto& evidence : Timeline("site")) Deliver(set, evidence);
   double end = EndOf(Timeline("site").back());
   EXPECT_EQ(set.postgres().last_holder(), "pgc1");
   std::string page = PageOf(set, end + 0.1);
@@ -216,7 +202,7 @@ TEST(Succession, ANewLabelIsNoFailover) {
   DataSet set(options);
   auto run = [&](double from, double to) {
     for (double t = from; t < to; t += 0.25)
-      set.Step(SqlEvidence("pg1", t, 0.01, Primary(1000)), NowAt(t + 0.01));
+      DeliverSql(set, "pg1", t, 0.01, Primary(1000));
   };
   run(0, 5);
   std::string facts = set.Save(NowAt(5));
@@ -227,7 +213,7 @@ TEST(Succession, ANewLabelIsNoFailover) {
   EXPECT_EQ(set.postgres().last_holder(), "on-premise/pg1");
   DataSet later(options);
   ASSERT_TRUE(later.Restore(facts, NowAt(11)).ok());
-  later.Step(SqlEvidence("pg1", 11, 0.01, Primary(1000)), NowAt(11.01));
+  DeliverSql(later, "pg1", 11, 0.01, Primary(1000));
   EXPECT_TRUE(later.postgres().failovers().empty());
 }
 
@@ -251,9 +237,7 @@ TEST(Succession, ASplitBrainEndsWithTheMemberThatIsTakenAway) {
   }
   const std::string split = "ha_split_brain{service=\"postgres\",scope=\"sentinel\"} ";
   EXPECT_THAT(PageOf(looks.set, 5), HasSubstr(split + "1"));
-  DataSetOptions one = TwoSites();
-  one.sites.pop_back();
-  looks.set.Configure(one);
+  looks.set.Configure(OneSite());
   looks.At(5, "pg1", Primary(1000));
   looks.At(5.1, "pgc1", Primary(1000, 2));  // a look that ends after the reload
   EXPECT_THAT(PageOf(looks.set, 5.2), HasSubstr(split + "0"));

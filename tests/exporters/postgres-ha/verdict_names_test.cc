@@ -33,8 +33,8 @@ PatroniMember Listed(const Server& s) {
 // A cluster whose members are discovered only through Patroni.
 struct Cluster {
   DataSet set;
-  std::vector<Server> servers;    // Patroni lists them
-  std::vector<std::string> gone;  // hosts that do not answer
+  std::vector<Server> servers = {};    // Patroni lists them
+  std::vector<std::string> gone = {};  // hosts that do not answer
 
   // Each site's Patroni lists all members, and each known member is polled by SQL.
   void Run(double from, double to) {
@@ -182,10 +182,8 @@ TEST(Names, APatroniClusterOverTwoSitesHasOneLeader) {
 
 // A tag states the site of a member.
 TEST(Names, TagAssignsTheSite) {
-  Cluster c{DataSet(FoundByPatroni({{"paris", "10.0.0.1"}, {"lyon", "10.1.0.1"}})), {}, {}};
-  PatroniLook look;
-  look.alive = look.has_cluster = true;
-  look.members = {Listed({"pg2", "10.1.0.2", Standby(1)})};
+  Cluster c{DataSet(FoundByPatroni({{"paris", "10.0.0.1"}, {"lyon", "10.1.0.1"}}))};
+  PatroniLook look = PatroniList({Listed({"pg2", "10.1.0.2", Standby(1)})});
   look.members[0].site = "lyon";
   c.set.Step({{"patroni paris", At(0), At(0.1)}, {"paris", ""}, look}, NowAt(0.1));
   EXPECT_EQ(c.Names(), (std::vector<std::string>{"lyon/pg2"}));
@@ -195,8 +193,8 @@ TEST(Names, TagAssignsTheSite) {
 TEST(Names, ReusedTimelineNumberLosesTheEarlierWrites) {
   DataSet set(TwoSites());
   auto look = [&](double t, const SqlLook& pg1, const SqlLook& pg2) {
-    set.Step(SqlEvidence("pg1", t, 0.002, pg1), NowAt(t + 0.002));
-    set.Step(SqlEvidence("pg2", t + 0.01, 0.002, pg2), NowAt(t + 0.012));
+    DeliverSql(set, "pg1", t, 0.002, pg1);
+    DeliverSql(set, "pg2", t + 0.01, 0.002, pg2);
   };
   auto at = [](double t) { return 1'000'000 + static_cast<long long>(t * 1000); };
   const SqlLook dead = Failed(Answer::kRefused);
@@ -229,8 +227,8 @@ TEST(Names, CrashRecoveryInPlaceIsAnIncident) {
         look = Failed(t == 10 ? Answer::kUnreachable : Answer::kStarting);
         look.crashed = told && t == 10;
       }
-      set.Step(SqlEvidence("pg1", t, 0.002, look), NowAt(t + 0.002));
-      set.Step(SqlEvidence("pg2", t + 0.01, 0.002, Standby(1000)), NowAt(t + 0.012));
+      DeliverSql(set, "pg1", t, 0.002, look);
+      DeliverSql(set, "pg2", t + 0.01, 0.002, Standby(1000));
     }
     EXPECT_EQ(set.history().incidents().by_kind().at("in_place_recovery").count, 1);
     EXPECT_EQ(set.postgres().outages().size(), 1u);
@@ -254,8 +252,8 @@ TEST(Names, ALeaderThatComesBackWithOlderDataLostWrites) {
       if (is_new && t >= 30) look.system_identifier = "another";
       if (look.answer == Answer::kAnswered && std::fmod(t, 1) == 0.5)
         look.commits = CommitWaiters{false, false, look.position, {}};
-      set.Step(SqlEvidence("pg1", t, 0.002, look), NowAt(t + 0.002));
-      set.Step(SqlEvidence("pg2", t + 0.01, 0.002, Failed(Answer::kRefused)), NowAt(t + 0.012));
+      DeliverSql(set, "pg1", t, 0.002, look);
+      DeliverSql(set, "pg2", t + 0.01, 0.002, Failed(Answer::kRefused));
     }
     const Incident& older = set.history().incidents().by_kind().at("older_data");
     ASSERT_EQ(older.count, back_to < 20 && !is_new ? 1 : 0) << timeline << " " << back_to << " " << is_new;
@@ -279,8 +277,8 @@ TEST(Names, CommitsThatHangAreAnOutageWithoutAHeartbeat) {
       if (std::fmod(t, 1) == 0)
         look.commits = CommitWaiters{c != kDisk, c == kDisk || c == kBusy, written(hangs && c == kDisk ? 10 : t),
                                      written(hangs ? 10 : t - 0.01)};
-      set.Step(SqlEvidence("pg1", t, 0.002, look), NowAt(t + 0.002));
-      set.Step(SqlEvidence("pg2", t + 0.01, 0.002, Standby(1000)), NowAt(t + 0.012));
+      DeliverSql(set, "pg1", t, 0.002, look);
+      DeliverSql(set, "pg2", t + 0.01, 0.002, Standby(1000));
     }
     const bool down = c == kStandby || c == kDisk;
     EXPECT_EQ(set.postgres().Summary(NowAt(39.9)).up, !down);

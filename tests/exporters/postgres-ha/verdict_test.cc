@@ -29,19 +29,13 @@ struct Feed {
     }
   }
   void Step(const std::string& member, double t, const SqlLook& look) {
-    set.Step(SqlEvidence(member, t, 0.005, look), NowAt(t + 0.005));
+    DeliverSql(set, member, t, 0.005, look);
   }
 };
 
-std::string PageOf(const DataSet& set, double at) {
-  Samples samples;
-  ShowMetrics(set.Snapshot(NowAt(at)), samples);
-  return RenderPage({&samples}, Format::kText);
-}
-
 DataSet Replay(const std::string& timeline) {
   DataSet set(TwoSites());
-  for (auto& evidence : Timeline(timeline)) set.Step(evidence, NowAt(EndOf(evidence)));
+  for (auto& evidence : Timeline(timeline)) Deliver(set, evidence);
   return set;
 }
 
@@ -139,12 +133,7 @@ TEST(Verdict, AllSilentWithTheAnchorsIsOurOwnFault) {
     DataSet set(TwoSites());
     Feed feed{set};
     auto anchor = [&](double t, bool reached) {
-      Evidence e;
-      e.eye = "anchor 10.0.0.9:53";
-      e.begin = At(t);
-      e.end = At(t + 0.01);
-      e.seen = AnchorLook{reached};
-      if (anchored) set.Step(e, NowAt(t + 0.01));
+      if (anchored) Deliver(set, EvidenceOf("anchor 10.0.0.9:53", {}, t, 0.01, AnchorLook{reached}));
     };
     for (int t = 0; t < 5; ++t) anchor(t, true), feed.Run(t, t + 1);
     feed.pg1 = feed.pg2 = feed.pgc1 = Failed(Answer::kTimeout);
@@ -447,16 +436,7 @@ TEST(Verdict, LagGrowsWhenTheStandbyIsGone) {
 TEST(Verdict, AMemberMissingFromTheListStaysUntilItIsForgotten) {
   DataSet set(TwoSites());
   auto list = [&](double t, std::vector<PatroniMember> members) {
-    Evidence e;
-    e.eye = "patroni on-premise/a:1";
-    e.member = {"on-premise", ""};
-    e.begin = At(t);
-    e.end = At(t + 0.01);
-    PatroniLook look;
-    look.alive = look.has_cluster = true;
-    look.members = std::move(members);
-    e.seen = look;
-    set.Step(e, NowAt(t + 0.01));
+    Deliver(set, EvidenceOf("patroni on-premise/a:1", kOnPremise, t, 0.01, PatroniList(std::move(members))));
   };
   PatroniMember pg9;
   pg9.name = "pg9";
