@@ -129,6 +129,7 @@ std::vector<Membership::Rename> Membership::FindRenames(const std::string& site,
 
 void Membership::Discover(const std::string& site, const PatroniLook& look, Instant now) {
   for (auto& listed : look.members) {
+    if (members_.size() >= kMaxMembers && !members_.contains({site, listed.name})) continue;
     Member& member = members_[{site, listed.name}];
     member.last_present = now;
     member.patroni.entry = listed;
@@ -179,7 +180,7 @@ std::vector<Membership::Rename> Membership::ObservePatroni(const std::string& po
       members_.insert(std::move(node));  // This has no effect if the new name is already known.
       renames.push_back({from, to});
     }
-    if (look.has_cluster && members_.size() < kMaxMembers) Discover(site, look, time.end);
+    if (look.has_cluster) Discover(site, look, time.end);
     if (has_members) lists_.Observe(site, look, time);
     for (auto& [id, member] : members_)
       if (id.site == site && HostPortOf(member.patroni.api_url) == look.asked)

@@ -47,4 +47,17 @@ TEST(ChangingNames, CorroboratorDropsPathsThatAreNoLongerPolled) {
   EXPECT_LT(corroborator.paths(), 20u);
 }
 
+TEST(ChangingNames, KnownMembersStayListedAtTheLimitOfMembers) {
+  DataSet set(OneSite());
+  for (int poll = 0; poll < 5; ++poll) {
+    PatroniLook list = PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1}});
+    for (int i = 0; i < 60; ++i) list.members.emplace_back().name = "pod" + std::to_string(60 * poll + i);
+    Deliver(set, EvidenceOf("patroni", kOnPremise, poll, 0, list));
+  }
+  const Membership& members = set.members();
+  const MemberId leader = {"on-premise", "pg1"};
+  EXPECT_EQ(members.all().size(), 200u);
+  EXPECT_TRUE(members.lists().IsLeader(leader, members.all().at(leader), At(5)).IsYes());
+}
+
 }  // namespace changing_names_test
