@@ -249,6 +249,10 @@ void FailoverHistory::Rename(const MemberId& from, const MemberId& to) {
   if (leader_ == from) leader_ = to;
 }
 
+void FailoverHistory::KeepOnlySitesOf(const DataSetOptions& options) {
+  std::erase_if(locks_, [&](auto& item) { return options.Site(item.first) == nullptr; });
+}
+
 void FailoverHistory::Reset(ClusterIdentity::Change change) {
   if (!tenure_) return;
   leader_was_foreign_ = change == ClusterIdentity::Change::kCorrection;

@@ -44,6 +44,7 @@ class FailoverHistory {
   // Drops a member that no longer represents a server of the data set.
   void Forget(const MemberId& id);
   void Rename(const MemberId& from, const MemberId& to);
+  void KeepOnlySitesOf(const DataSetOptions& options);
   // Discards WAL positions and timelines, which mean nothing under a new system identifier.
   void Reset(ClusterIdentity::Change change);
 

@@ -32,6 +32,7 @@ std::vector<MemberId> RemoveMembers(Members& members, Predicate is_obsolete) {
 std::vector<MemberId> Membership::Configure(DataSetOptions options) {
   configured_ = options_ = std::move(options);
   names_.KeepOnly(ConfiguredNames());
+  lists_.KeepOnlySitesOf(options_);
   // A member that the operator took out of the configuration is not missing, unless Patroni knows it as well.
   auto removed = RemoveMembers(members_, [&](const MemberId& id, const Member& member) {
     const SiteOptions* site = options_.Site(id.site);

@@ -22,6 +22,10 @@ void PatroniFacts::Step(const MemberId& member, const PatroniLook& look, Instant
     last_seen_[member].See(*look.dcs_last_seen_unix_seconds, end, kLastSeenFresh);
 }
 
+void PatroniFacts::KeepOnlySitesOf(const DataSetOptions& options) {
+  std::erase_if(sites_, [&](auto& item) { return options.Site(item.first) == nullptr; });
+}
+
 bool PatroniFacts::IsReadOnly(const std::string& site, const Now& now) const {
   const auto config = At(site, now.at).config;
   return config && config->read_only;

@@ -31,6 +31,7 @@ class PatroniFacts {
  public:
   // `member`: whose Patroni was asked, "" if that is not known.
   void Step(const MemberId& member, const PatroniLook& look, Instant end);
+  void KeepOnlySitesOf(const DataSetOptions& options);
   // Whether Patroni makes the servers of the site read-only.
   bool IsReadOnly(const std::string& site, const Now& now) const;
   PatroniSite At(const std::string& site, Instant now) const;

@@ -10,6 +10,11 @@ void PatroniLists::Observe(const std::string& site, const PatroniLook& look, Pol
   }
 }
 
+void PatroniLists::KeepOnlySitesOf(const DataSetOptions& options) {
+  std::erase_if(newest_, [&](auto& item) { return options.Site(item.first) == nullptr; });
+  std::erase_if(standby_sites_, [&](auto& site) { return options.Site(site) == nullptr; });
+}
+
 bool PatroniLists::IsInNewest(const MemberId& id, const Member& m) const {
   auto list = newest_.find(id.site);
   return list != newest_.end() && m.patroni.entry && m.patroni.listed_at == list->second.end();

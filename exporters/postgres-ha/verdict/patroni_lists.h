@@ -13,6 +13,7 @@ class PatroniLists {
  public:
   // `look` holds the part of a list that belongs to `site`. That part may be empty while other sites have members.
   void Observe(const std::string& site, const PatroniLook& look, PollTime time);
+  void KeepOnlySitesOf(const DataSetOptions& options);
 
   bool empty() const { return newest_.empty(); }
   // The start of the poll that returned the newest list. The site must have one.

@@ -26,6 +26,8 @@ DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(optio
 void DataSet::Configure(DataSetOptions options) {
   availability_.Configure(options);
   routes_.Configure(options);
+  patroni_.KeepOnlySitesOf(options);
+  history_.KeepOnlySitesOf(options);
   clients_.Configure(options);
   for (auto& removed : members_.Configure(std::move(options))) history_.Forget(removed);
   UpdateDiscovered();

@@ -60,4 +60,26 @@ TEST(ChangingNames, KnownMembersStayListedAtTheLimitOfMembers) {
   EXPECT_TRUE(members.lists().IsLeader(leader, members.all().at(leader), At(5)).IsYes());
 }
 
+TEST(ChangingNames, ReportsOfARemovedSiteAreDropped) {
+  DataSet set(TwoSites());
+  PatroniLook list = PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1}});
+  list.paused = true;
+  Deliver(set, EvidenceOf("patroni", kOnPremise, 0, 0, list));
+  Deliver(set, LockEvidence(0, 0, DcsLook::What::kConnected, "pg1"));
+
+  // The site that remains has another failover manager.
+  DataSetOptions moved = TwoSites();
+  moved.sites.erase(moved.sites.begin());
+  moved.sites[0].members.push_back({"pgc2", "10.1.0.2", 5432});
+  moved.sites[0].failover_time = std::chrono::seconds(60);
+  set.Configure(moved);
+  DeliverSql(set, "pgc1", 1, 0, Primary(1000));
+  DeliverSql(set, "pgc2", 1, 0, Standby(1000));
+  EXPECT_TRUE(set.Snapshot(NowAt(1)).members.at(1).prospect.value().promoted.IsYes());
+  EXPECT_EQ(set.history().LockOf("on-premise"), nullptr);
+
+  set.Configure(TwoSites());
+  EXPECT_FALSE(set.Snapshot(NowAt(2)).site("on-premise").paused());
+}
+
 }  // namespace changing_names_test
