@@ -70,7 +70,8 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     clients_.ObserveLogin(e.member, canary->answer, canary->error, e.end);
     for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, canary->answer, e.begin);
   }
-  if (auto* beat = std::get_if<HeartbeatLook>(&e.seen)) {
+  // A commit may still have been pending when its member was removed.
+  if (auto* beat = std::get_if<HeartbeatLook>(&e.seen); beat && members_.all().contains(e.member)) {
     canaries.Step(e.member, *beat, e.begin, e.end);
     history_.IgnoreHeartbeats(e.member, beat->transactions);
   }

@@ -82,4 +82,12 @@ TEST(ChangingNames, ReportsOfARemovedSiteAreDropped) {
   EXPECT_FALSE(set.Snapshot(NowAt(2)).site("on-premise").paused());
 }
 
+TEST(ChangingNames, LateHeartbeatOfADepartedMemberLeavesNoRecord) {
+  DataSet set(WithLeader("pod1"));
+  Deliver(set, EvidenceOf("canary", {"on-premise", "pod0"}, 0, 0, HeartbeatLook{.transactions = {7}}));
+  set.Configure(WithLeader("pod0"));
+  Poll(set, "pod0", 1);
+  EXPECT_EQ(set.Snapshot(NowAt(1)).leader()->canary.heartbeat_failures, 1);
+}
+
 }  // namespace changing_names_test
