@@ -7,6 +7,13 @@ namespace {
 // Beyond twice its busiest pace: a page or two in full, as after a checkpoint.
 constexpr long long kMoreBytes = 16 << 10;
 
+// Two sites may each report a history of 1,000.
+constexpr std::size_t kMaxTimelines = 2000;
+
+void KeepNewest(std::map<int, Range>& ends) {
+  while (ends.size() > kMaxTimelines) ends.erase(ends.begin());
+}
+
 Instant Middle(Instant a, Instant b) { return a + (b - a) / 2; }
 
 double Positive(Duration d) { return std::max(0.0, Seconds(d)); }
@@ -58,6 +65,7 @@ void SetSeconds(const FormerLeader& d, Range fork, Loss& loss) {
 void TimelineEnds::Saw(int timeline, Range end) {
   seen_[timeline] = end;
   learnt_.erase(timeline);
+  KeepNewest(seen_);
 }
 
 void TimelineEnds::Learn(const std::vector<Promotion>& history) {
@@ -67,6 +75,7 @@ void TimelineEnds::Learn(const std::vector<Promotion>& history) {
     if (seen == seen_.end() || (seen->second.low <= at && at <= seen->second.high))
       learnt_[line.ended_timeline] = {at, at};
   }
+  KeepNewest(learnt_);
 }
 
 std::optional<Range> TimelineEnds::Of(int timeline) const {

@@ -90,4 +90,14 @@ TEST(ChangingNames, LateHeartbeatOfADepartedMemberLeavesNoRecord) {
   EXPECT_EQ(set.Snapshot(NowAt(1)).leader()->canary.heartbeat_failures, 1);
 }
 
+TEST(ChangingNames, OnlyTheNewestTimelinesAreKept) {
+  TimelineEnds ends;
+  for (int timeline = 1; timeline <= 5000; ++timeline) {
+    ends.Saw(timeline, {0, 100});
+    ends.Learn({{timeline, 50, {}, ""}});
+  }
+  EXPECT_FALSE(ends.Of(3000));
+  EXPECT_TRUE(ends.Of(3001).value().exact());
+}
+
 }  // namespace changing_names_test
