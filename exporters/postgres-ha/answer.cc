@@ -106,6 +106,7 @@ std::string OneLine(std::string s) {
 }
 
 std::string ServerWords(std::string message) {
+  if (!message.starts_with("connection to server ")) return message;
   for (std::string before : {"FATAL: ", "PANIC: ", "failed: "})
     if (auto at = message.find(before); at != message.npos) message.erase(0, at + before.size());
   message.erase(0, std::min(message.find_first_not_of(' '), message.size()));

@@ -39,6 +39,7 @@ std::string_view AnswerName(Answer answer);
 std::string OneLine(std::string message);
 
 // What the server said, without the address and the code: "password authentication failed for user ...".
+// Only libpq's message about a failed login is shortened.
 std::string ServerWords(std::string message);
 
 // The five characters of the SQLSTATE in a verbose message ("FATAL:  28P01: ..."), whatever language

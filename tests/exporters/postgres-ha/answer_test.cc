@@ -109,6 +109,8 @@ TEST(ServerWords, AreWithoutAddressAndCode) {
             "server closed the connection unexpectedly");
   EXPECT_EQ(ServerWords("10.0.0.1:5432: no answer"), "10.0.0.1:5432: no answer");
   EXPECT_EQ(ServerWords(""), "");
+  for (auto* other : {"PGDB1:5432: no response", "statement: invoice check failed: 3 are unpaid"})
+    EXPECT_EQ(ServerWords(other), other);
 }
 
 TEST(Fields, NumbersAreWholeOrNothing) {
