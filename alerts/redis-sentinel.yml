@@ -1548,6 +1548,32 @@ groups:
           )
           or redis:change_timestamp_seconds:max1h{kind="failover"}
 
+      # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
+      # increase(), which extrapolates. A node that is down has no counter. A node's own series do not name its master, so
+      # the rule adds that label.
+      - record: redis:restarts:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, node, kind) (
+            label_replace(
+              label_replace(
+                label_replace(
+                  max by (namespace, env, environment, team, node) (
+                    last_over_time(redis_sentinel_node_restarts_total[5m])
+                    - min_over_time(redis_sentinel_node_restarts_total[1h])
+                  )
+                  * on (namespace, env, environment, team, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, node) (
+                      1,
+                      group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
+                    ),
+                  "scope", "$1", "master_name", "(.+)"
+                ),
+                "service", "redis", "", ""
+              ),
+              "kind", "restart", "", ""
+            )
+          )
+
       - record: redis:failed_machine:redis_failover
         expr: >-
           group by (namespace, env, environment, team, scope, failed_machine) (
@@ -1569,19 +1595,22 @@ groups:
           )
 
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. RedisWritesLost
-      # reports its loss. Thresholds: redis:event_window_seconds = 3600.
+      # reports its loss. Thresholds: redis:event_window_seconds = 3600, redis:repeated_restarts = 3.
       - alert: RedisFailover
         expr: >-
           (
-            time() - topk by (namespace, env, environment, team, service, scope) (1, redis:changes{kind!="switchover"})
-            < 3600
+            (
+              time() - topk by (namespace, env, environment, team, service, scope) (1, redis:changes{kind!="switchover"})
+              < 3600
+            )
+            or redis:restarts:increase1h >= 3
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
               redis:failed_machine:redis_failover
               or on (namespace, env, environment, team, scope)
-                group by (namespace, env, environment, team, scope) (redis:changes)
+                group by (namespace, env, environment, team, scope) (redis:changes or redis:restarts:increase1h)
             )
         keep_firing_for: 2m
         labels:
@@ -1592,15 +1621,17 @@ groups:
           master_name: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
-            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf "group by
+            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} took over from {{ $labels.from }} ({{
+            $labels.kind }}) at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }}
+            UTC{{ else }}{{ $labels.node }} restarted {{ $value }} times within an hour{{ end }}{{ range printf "group by
             (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the old master
-            failed, whether anything was lost, and whether it follows the new one.
+            {{ if eq $labels.kind "restart" }}Each restart ended all its connections. Its log, or the kernel's, shows why it
+            stops.{{ else }}The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why
+            the old master failed, whether anything was lost, and whether it follows the new one.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailover.md{{ end }}
           dashboard_url: >-

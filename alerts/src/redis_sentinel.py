@@ -32,6 +32,7 @@ RULES: list[Rule] = [
     threshold("redis:canary_patience_seconds", 60, """
         For how many seconds in three minutes the test writes may fail."""),
     event_window("redis"),
+    threshold("redis:repeated_restarts", 3, "How many restarts of one node within an hour raise a warning."),
     threshold("redis:demotion_seconds", 20, """
         How long two masters may coexist. Sentinel polls every 10 s and demotes a node that has reported itself as
         master for 8 s, so a returning master or a SENTINEL FAILOVER takes 10 s or more."""),
@@ -712,6 +713,17 @@ RULES: list[Rule] = [
             ) < scalar(redis:counter_window_seconds)
             or
             redis:change_timestamp_seconds:max1h{kind="failover"}"""),
+    record(
+        "redis:restarts:increase1h",
+        why="""
+            A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
+            increase(), which extrapolates. A node that is down has no counter.""",
+        expr="""
+            max by (service, scope, node, kind) (label_replace(label_replace(label_replace(
+              max by (node) (
+                last_over_time(redis_sentinel_node_restarts_total[5m]) - min_over_time(redis_sentinel_node_restarts_total[1h]))
+              * on (node) group_left (master_name) redis:set_of_node,
+              "scope", "$1", "master_name", "(.+)"), "service", "redis", "", ""), "kind", "restart", "", ""))"""),
     alert(
         "RedisFailover", P2, labels={"master_name": "{{ $labels.scope }}"},
         why="""
@@ -719,11 +731,15 @@ RULES: list[Rule] = [
             RedisWritesLost reports its loss.""",
         expr="""
             time() - topk by (service, scope) (1, redis:changes{kind!="switchover"})
-            < scalar(redis:event_window_seconds)""",
-        summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT,
+            < scalar(redis:event_window_seconds)
+            or redis:restarts:increase1h >= scalar(redis:repeated_restarts)""",
+        summary="""
+            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} took over from {{ $labels.from }}
+            ({{ $labels.kind }}) """ + AT + "{{ else }}{{ $labels.node }} restarted {{ $value }} times within an hour{{ end }}",
         description="""
-            The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the old
-            master failed, whether anything was lost, and whether it follows the new one.""",
+            {{ if eq $labels.kind "restart" }}Each restart ended all its connections. Its log, or the kernel's, shows why it
+            stops.{{ else }}The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the
+            old master failed, whether anything was lost, and whether it follows the new one.{{ end }}""",
         dashboard=FAILOVER, of="scope"),
 
     *last_outage("redis", "redis-sentinel", 'service="redis"'),
@@ -861,6 +877,6 @@ RULES = with_failed_machine(RULES, "redis", "5m", {
     "RedisGhostSentinel": "redis_sentinel_ghost_sentinels",
     "RedisReplicaListWrong": "redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas"})
 RULES = with_failed_machine(RULES, "redis", "65m", {
-    "RedisFailover": "redis:changes",
+    "RedisFailover": "redis:changes or redis:restarts:increase1h",
     "RedisRtoMissed": "redis:rto_objective_seconds or max_over_time(redis:last_outage_low_seconds[1h])",
     "RedisWritesLost": "redis:lost_writes:max1h or redis:canary_lost_writes"})

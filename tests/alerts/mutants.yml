@@ -605,6 +605,8 @@
    old: "max_over_time(redis:lost_writes:low[1h])", new: "redis:lost_writes:low"}
 - {rule: "redis:lost_writes:max1h", alert: RedisWritesLost, name: two hours,
    old: "< scalar(redis:event_window_seconds)", new: "< 7200"}
+- {rule: RedisFailover, name: the third restart is not enough, old: ">= scalar(redis:repeated_restarts)",
+   new: "> scalar(redis:repeated_restarts)"}
 - {rule: RedisFailover, name: also switchovers, old: '{kind!="switchover"}', new: ""}
 - {rule: RedisFailover, name: for ever, old: "< scalar(redis:event_window_seconds)", new: ">= 0"}
 - {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: the highest of the bounds, old: min by, new: max by}

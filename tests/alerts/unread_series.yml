@@ -74,7 +74,6 @@ explained:
   redis_sentinel_node_{full,partial}_syncs_total: The verdict names repeated full copies as a cause. RedisBacklogTooSmall warns.
   redis_sentinel_node_loading*: The verdict counts a master that is loading as down.
   redis_sentinel_node_replica_read_only: The status page names it as a cause. RedisWriteRouteDown fires if clients are sent there.
-  redis_sentinel_node_restarts_total: A restart matters by its outage, or by RedisDatasetReset.
   redis_sentinel_persistence_aof_rewrite_failures: RedisRdbFailing reads the result of the last rewrite.
   redis_sentinel_persistence_{aof_delayed_fsyncs_total,aof_pending_fsyncs,aof_buffer_bytes,fork_seconds}: >-
     A slow disk or fork matters once polls or writes time out.
