@@ -19,6 +19,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/http_proxy.h"
 #include "common/log.h"
+#include "common/system/internal_error.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 
@@ -169,7 +170,9 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     if (auto names = UnusedProxyVariables(); !names.empty())
       std::fprintf(stderr, "warning: %s (%s)\n", kProxyVariablesIgnored, names.c_str());
     const bool connect = Value(flags, "check-config") == "connect";
-    const int code = CheckConfig(exporter, Value(flags, "config.file"), connect);
+    int code = 1;
+    Contain("checking the configuration", [&] { code = CheckConfig(exporter, Value(flags, "config.file"), connect); })
+        .IgnoreError();
     std::fflush(nullptr);
     _exit(code);  // a target may be stuck in a system call
   }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
+#include <memory>
 
 #include "common/app/configuration.h"
 #include "common/app/peers.h"
@@ -43,20 +44,18 @@ void AwaitFirstResults(const Scraper& scraper) {
 }
 
 // Polls all targets, including those that the first polls discover, and returns their states.
-std::vector<TargetState> PollAll(std::vector<Group>& groups) {
-  // These are never destroyed, because a target may be stuck in a system call when the program ends.
-  auto* scraper = new Scraper;
-  auto* discovered = new std::atomic<bool>(false);
+std::vector<TargetState> PollAll(Scraper& scraper, std::vector<Group>& groups) {
+  const auto discovered = std::make_shared<std::atomic<bool>>(false);
   for (Group& group : groups)
     if (group.judge)
-      group.judge->SetHooks({.poke = [scraper, name = group.name] { scraper->Poke(name); },
+      group.judge->SetHooks({.poke = [&scraper, name = group.name] { scraper.Poke(name); },
                              .refresh = [discovered] { *discovered = true; }});
-  scraper->Set(groups);
+  scraper.Set(groups);
   const Deadline deadline = Deadline::In(kDiscoveryTimeout);
   while (!deadline.Over()) {
-    const bool ready = scraper->ready();  // Read it first, so that no discovery is missed.
+    const bool ready = scraper.ready();  // Read it first, so that no discovery is missed.
     if (discovered->exchange(false))
-      scraper->Set(groups);
+      scraper.Set(groups);
     else if (ready)
       break;
     else
@@ -64,15 +63,15 @@ std::vector<TargetState> PollAll(std::vector<Group>& groups) {
   }
   // Poll again, because some targets detect a problem only with what the others have found.
   const double started = Now::Read().unix_seconds;
-  for (const Group& group : groups) scraper->Poke(group.name);
-  scraper->Scrape(Deadline::In(kStepTimeout), Format::kText);
-  AwaitFirstResults(*scraper);
-  auto states = scraper->States();
-  for (const Deadline late = Deadline::In(1s); !late.Over(); states = scraper->States()) {
+  for (const Group& group : groups) scraper.Poke(group.name);
+  scraper.Scrape(Deadline::In(kStepTimeout), Format::kText);
+  AwaitFirstResults(scraper);
+  auto states = scraper.States();
+  for (const Deadline late = Deadline::In(1s); !late.Over(); states = scraper.States()) {
     if (std::all_of(states.begin(), states.end(), [&](auto& target) { return HasResultSince(started, target); })) break;
     Deadline::In(kRecheckInterval).Sleep();
   }
-  scraper->Leave(Deadline::In(kStepTimeout));
+  scraper.Leave(Deadline::In(kStepTimeout));
   return states;
 }
 
@@ -85,20 +84,16 @@ std::string ResultText(const TargetState& target) {
 
 // Prints the headline of each report, and the reasons of a bad one. That reveals a name that matches nothing, even if
 // every server responds. Returns the number of reports that are down or unknown.
-int PrintReports(const std::vector<Group>& groups) {
+int PrintReports(const std::vector<Report>& reports) {
   int bad = 0;
-  const Now now = Now::Read();
-  for (const Group& group : groups) {
-    if (!group.judge) continue;
-    for (const Report& report : group.judge->Reports(now)) {
-      if (report.now.title.empty()) continue;
-      std::printf("  %s%s%s\n", report.name.empty() ? "" : (report.name + ": ").c_str(), report.now.title.c_str(),
-                  report.now.lead.empty() ? "" : (". " + report.now.lead).c_str());
-      for (auto& sentence : report.unmet_objectives) std::printf("    Warning: %s\n", OneLine(sentence).c_str());
-      if (report.now.grade != Grade::kDown && report.now.grade != Grade::kUnknown) continue;
-      ++bad;
-      for (auto& [what, words] : report.now.rows) std::printf("    %s: %s\n", what.c_str(), OneLine(words).c_str());
-    }
+  for (const Report& report : reports) {
+    if (report.now.title.empty()) continue;
+    std::printf("  %s%s%s\n", report.name.empty() ? "" : (report.name + ": ").c_str(), report.now.title.c_str(),
+                report.now.lead.empty() ? "" : (". " + report.now.lead).c_str());
+    for (auto& sentence : report.unmet_objectives) std::printf("    Warning: %s\n", OneLine(sentence).c_str());
+    if (report.now.grade != Grade::kDown && report.now.grade != Grade::kUnknown) continue;
+    ++bad;
+    for (auto& [what, words] : report.now.rows) std::printf("    %s: %s\n", what.c_str(), OneLine(words).c_str());
   }
   return bad;
 }
@@ -170,12 +165,14 @@ int CheckConfig(const Exporter& exporter, const std::string& file, bool connect)
   int fails = 0;
   int not_polled = 0;
   std::vector<Line> lines;
-  for (const TargetState& target : PollAll(*groups)) {
+  // It is never destroyed, because a target may be stuck in a system call when the program ends.
+  Scraper& scraper = *new Scraper;
+  for (const TargetState& target : PollAll(scraper, *groups)) {
     ++(!target.ok ? fails : WasPolled(target) ? works : not_polled);
     lines.push_back({target.what, target.name + ": " + ResultText(target)});
   }
   Print(lines);
-  const bool good = PrintReports(*groups) == 0 && fails == 0;
+  const bool good = PrintReports(scraper.Reports(Now::Read())) == 0 && fails == 0;
   const int total = works + fails + not_polled;
   std::printf("%d of %d %s ok", works, total, total == 1 ? "target is" : "targets are");
   if (not_polled > 0) std::printf(", %d %s not polled", not_polled, not_polled == 1 ? "was" : "were");

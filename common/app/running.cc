@@ -181,6 +181,14 @@ void Running::NoteConfigured(const std::string& errors) {
 }
 
 std::string Running::Load() {
+  std::string errors;
+  const absl::Status bug = Contain("loading the configuration", [&] { errors = ReadAndApply(); });
+  if (bug.ok()) return errors;
+  NoteConfigured(std::string(bug.message()));
+  return std::string(bug.message());
+}
+
+std::string Running::ReadAndApply() {
   auto config = OpenConfiguration(exporter_, options_.config_file);
   auto groups = config.ok() ? peers_.Load(exporter_, *config, groups_) : config.status();
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())
@@ -331,11 +339,7 @@ void Running::Serve(HttpServer& listening) {
       reload = true;
     }
     int asked = reload_.With([](Reload& r) { return r.asked; });
-    if (reload || asked > reload_.With([](Reload& r) { return r.done; })) {
-      std::string errors;
-      const absl::Status bug = Contain("reloading", [&] { errors = Load(); });
-      Reloaded(asked, bug.ok() ? errors : std::string(bug.message()));
-    }
+    if (reload || asked > reload_.With([](Reload& r) { return r.done; })) Reloaded(asked, Load());
     if (refresh_.exchange(false)) Contain("updating the targets", [&] { Refresh(); }).IgnoreError();
   }
 }

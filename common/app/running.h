@@ -37,6 +37,7 @@ class Running {
     std::string error;
   };
   void ClaimState();
+  std::string ReadAndApply();  // Load() without its handling of exceptions
   void Wire(Group& group);
   void NoteConfigured(const std::string& errors);
   void Refresh();

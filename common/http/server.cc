@@ -162,11 +162,16 @@ void Serve(mg_connection* connection, const HttpServer::Handler& handler, KeepAl
   if (info.content_length != 0 && !DiscardBody(connection, info.content_length)) stay = false;
   bool head = request.method == "HEAD";
   if (head) request.method = "GET";
-  HttpResponse response = TextResponse(500, "internal error: see the exporter's log\n");
-  Contain("serving a request", [&] { response = handler(request); }).IgnoreError();
-  const bool gzip = AcceptsGzip(request.accept_encoding) && Compress(response);
   if (!stay) mg_disable_connection_keep_alive(connection);
-  Write(connection, response, gzip, head, stay);
+  const absl::Status bug = Contain("serving a request", [&] {
+    HttpResponse response = handler(request);
+    const bool gzip = AcceptsGzip(request.accept_encoding) && Compress(response);
+    Write(connection, response, gzip, head, stay);
+  });
+  if (bug.ok()) return;
+  // Write() renders the body once before it sends anything. Should it fail later, the client sees the connection close.
+  mg_disable_connection_keep_alive(connection);
+  Write(connection, TextResponse(500, "internal error: see the exporter's log\n"), false, head, false);
 }
 
 // How civetweb spells the address.

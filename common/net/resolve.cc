@@ -22,6 +22,7 @@
 #include "common/net/lookup.h"
 #include "common/net/net.h"
 #include "common/system/descriptor.h"
+#include "common/system/internal_error.h"
 #include "common/system/network_fault.h"
 
 using namespace std::chrono_literals;
@@ -202,9 +203,13 @@ bool FailsAlone(const std::string& host, const SharedName& name, NameResponse& r
 
 // The body of the helper thread; as long as the resolver takes.
 void LookUp(const std::string& host, const SharedName& name, Instant started) {
-  NameResponse response = QueryName(host);
-  const bool has_visitors = name->With([](Name& n) { return n.has_visitors; });
-  const bool fails_alone = has_visitors && !response.definite() && FailsAlone(host, name, response);
+  NameResponse response{.addresses = {}, .error = EAI_FAIL};  // What an exception leaves.
+  bool has_visitors = false, fails_alone = false;
+  Contain("resolving a name", [&] {
+    response = QueryName(host);
+    has_visitors = name->With([](Name& n) { return n.has_visitors; });
+    fails_alone = has_visitors && !response.definite() && FailsAlone(host, name, response);
+  }).IgnoreError();
   const int error = response.error;
   const Addresses& addresses = response.addresses;
   absl::Status status = error == 0 ? absl::OkStatus() : LookupError(host, error);
@@ -230,7 +235,7 @@ void LookUp(const std::string& host, const SharedName& name, Instant started) {
     health.name_resolved = std::max(health.name_resolved.value_or(started), started);
     return has_visitors && !std::exchange(health.has_baseline, true);
   });
-  if (needs_baseline) RunControl(host);
+  if (needs_baseline) Contain("resolving a name", [&] { RunControl(host); }).IgnoreError();
 }
 
 void StartLookup(const std::string& host, const SharedName& name) {

@@ -6,8 +6,8 @@
 #include <stdexcept>
 
 #include "common/forecast/without.h"
-#include "common/http/client.h"
 #include "common/http/server.h"
+#include "tests/common/exporting.h"
 #include "tests/common/scraping.h"
 
 using namespace std::chrono_literals;
@@ -96,12 +96,40 @@ TEST(InternalError, MakesOnlyThePagesOfItsOwnGroupUnknown) {
 }
 
 TEST(InternalError, IsAnsweredWithStatus500) {
-  const auto server = HttpServer::Start("127.0.0.1:0", [](const HttpRequest&) -> HttpResponse { Bug(); });
+  const auto server = HttpServer::Start("127.0.0.1:0", [](const HttpRequest& request) {
+    if (request.path == "/") Bug();
+    return HttpResponse{.body = "", .pieces = [](const TextSink&) { Bug(); }};
+  });
   ASSERT_TRUE(server.ok()) << server.status();
-  const auto reply =
-      HttpClient().Get("http://127.0.0.1:" + std::to_string((*server)->port()) + "/", Deadline::In(1min));
-  ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_EQ(reply->code, 500);
+  const int port = (*server)->port();
+  EXPECT_EQ(Ask(port, "/").code, 500);
+  EXPECT_EQ(Ask(port, "/pieces").code, 500);
+  EXPECT_EQ(Ask(port, "/pieces", "GET", "Accept-Encoding: gzip\r\n").code, 500);
+}
+
+TEST(InternalError, MakesAReportUnknownInTheConfigurationCheck) {
+  TemporaryDirectory directory;
+  WriteText(directory / "bug.yml", "targets: [a]\nbug: reports\n");
+  Process check(Words({"--check-config=connect", "--config.file=" + directory / "bug.yml"}));
+  EXPECT_EQ(check.Await(), 1);
+  EXPECT_THAT(check.Out(), HasSubstr("a: ok\n  the/group: The state of the/group is unknown"));
+}
+
+TEST(InternalError, RejectsAConfigurationAtTheStartAndInItsCheck) {
+  TemporaryDirectory directory;
+  WriteText(directory / "bug.yml", "bug: load\n");
+  for (const char* flag : {"--check-config", "--web.listen-address=127.0.0.1:0"}) {
+    Process exporter(Words({flag, "--config.file=" + directory / "bug.yml"}));
+    EXPECT_EQ(exporter.Await(), 1) << flag;
+    EXPECT_THAT(exporter.Err(), HasSubstr("internal error")) << flag;
+  }
+}
+
+TEST(InternalError, CountsAsAFailedReload) {
+  Exporting exporter("targets: [a]\n", {"--web.enable-lifecycle"});
+  exporter.Configure("bug: load\n");
+  EXPECT_EQ(Ask(exporter.port(), "/-/reload", "POST").code, 500);
+  EXPECT_EQ(ValueOf(exporter.Text(), "sentinel_exporter_config_last_reload_successful"), "0");
 }
 
 }  // namespace internal_error_test

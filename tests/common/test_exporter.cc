@@ -2,6 +2,7 @@
 #include <poll.h>
 
 #include <memory>
+#include <stdexcept>
 #include <utility>
 
 #include "common/app/app.h"
@@ -29,6 +30,7 @@ class Counter : public Judge {
     out.Add(kLoads, now.loads);
   }
   std::vector<Report> Reports(const Now&) override {
+    if (reports_throw) throw std::out_of_range("in reports");
     return {{{grade, "It works", "", {}, ""}, {}, {}, {}, Stories()}};
   }
   std::vector<Story> News() override {
@@ -55,6 +57,7 @@ class Counter : public Judge {
     if (looks == 1) hooks_.tell();
   }
   Grade grade = Grade::kGood;  // set before anybody reads it
+  bool reports_throw = false;  // Likewise.
   bool discovered() {
     return state_.With([](State& s) { return s.looks > 0; });
   }
@@ -147,10 +150,13 @@ absl::StatusOr<std::vector<Group>> Load(Fields& config, const std::vector<Group>
   Plan plan{config.Time("delay", 0s, 0s, 1h), config.Integer("lines", 1, 0, 5000),
             config.Time("leave", 0s, 0s, 1h), config.Time("look", 0s, 0s, 1h), config.Bool("refused", false), config.Bool("idle", false)};
   const bool down = config.Bool("down", false);
+  const std::string bug = config.String("bug");
   if (auto status = config.Finish(); !status.ok()) return status;
+  if (bug == "load") throw std::out_of_range("in load");
   auto counter = std::make_shared<Counter>();
   if (!running.empty()) counter = std::static_pointer_cast<Counter>(running[0].judge);
   counter->grade = down ? Grade::kDown : Grade::kGood;
+  if (bug == "reports") counter->reports_throw = true;
   counter->Loaded();
   return std::vector<Group>{{"the/group", counter, [=] {
                                std::vector<Target> targets;
