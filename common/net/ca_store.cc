@@ -38,7 +38,7 @@ bool LoadCas(X509_STORE* store, const std::string& file) {
 absl::StatusOr<std::shared_ptr<X509_STORE>> CaStore(const std::string& file) {
   static auto* all = new Guarded<std::map<std::string, KnownCas>>();
   const std::string stamp = FileStamp(file);
-  auto known = all->With([&](auto& stores) { return stores[file]; });
+  auto known = all->With([&](auto& stores) { return stores.contains(file) ? stores.at(file) : KnownCas(); });
   if (known.store != nullptr && known.stamp == stamp) return known.store;
   ERR_clear_error();
   std::shared_ptr<X509_STORE> store(X509_STORE_new(), X509_STORE_free);
@@ -48,7 +48,10 @@ absl::StatusOr<std::shared_ptr<X509_STORE>> CaStore(const std::string& file) {
     return absl::InvalidArgumentError(absl::StrFormat("tls: %s contains no usable certificate (%s)", file,
                                                       reason ? reason : "unknown error"));
   }
-  all->With([&](auto& stores) { stores[file] = {stamp, store}; });
+  all->With([&](auto& stores) {
+    if (stores.size() >= kMaxCaFiles) stores.clear();
+    stores[file] = {stamp, store};
+  });
   return store;
 }
 

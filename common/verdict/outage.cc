@@ -4,10 +4,15 @@
 #include <utility>
 
 namespace {
+constexpr std::size_t kMaxFailedEyes = 1024;  // Names may come and go throughout a long outage.
 Instant Middle(Instant a, Instant b) { return a + (b - a) / 2; }
 }  // namespace
 
-void Sweep::SetCandidates(std::set<std::string> eyes) { candidates_ = std::move(eyes); }
+void Sweep::SetCandidates(std::set<std::string> eyes) {
+  candidates_ = std::move(eyes);
+  if (failed_.size() > kMaxFailedEyes)
+    std::erase_if(failed_, [&](auto& item) { return !candidates_.contains(item.first); });
+}
 
 std::optional<Attempt> Sweep::Add(const std::string& eye, const Attempt& look, std::optional<Instant> begun) {
   const Instant begin = begun.value_or(look.begin);
@@ -23,8 +28,7 @@ std::optional<Attempt> Sweep::Add(const std::string& eye, const Attempt& look, s
     return ok;
   }
   failed_begin_[eye] = look.begin;
-  // Names may come and go throughout a long outage. Forgetting the oldest only widens its bounds.
-  constexpr std::size_t kMaxFailedEyes = 1024;
+  // Forgetting the oldest only widens the bounds.
   if (failed_begin_.size() > kMaxFailedEyes)
     failed_begin_.erase(std::ranges::min_element(failed_begin_, {}, [](auto& item) { return item.second; }));
   if (begin < begin_ || !candidates_.count(eye)) return std::nullopt;

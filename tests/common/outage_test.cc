@@ -207,6 +207,19 @@ TEST(Sweep, OneOkProvesTheOperation) {
   EXPECT_EQ(attempt->end, At(1));
 }
 
+// While one candidate has no result, no sweep completes, however many others come and go.
+TEST(Sweep, ForgetsFormerCandidatesInALongOutage) {
+  Sweep sweep;
+  for (int i = 0; i < 2000; ++i) {
+    const std::string pod = "pod" + std::to_string(i);
+    sweep.SetCandidates({"without result", pod});
+    ASSERT_FALSE(sweep.Add(pod, Fail(i, i + 1)));
+  }
+  sweep.SetCandidates({"without result", "pod0"});
+  EXPECT_FALSE(sweep.Add("without result", Fail(2000, 2001)));
+  EXPECT_TRUE(sweep.Add("pod0", Fail(2001, 2002)));
+}
+
 // The candidates go on failing while another one has long taken over.
 TEST(Sweep, AnOkTellsWhenTheSameEyeFailedLast) {
   Sweep sweep;

@@ -4,6 +4,7 @@
 
 #include "common/app/self.h"
 #include "common/http/client.h"
+#include "common/net/ca_store.h"
 #include "common/net/stream.h"
 #include "common/system/network_fault.h"
 #include "tests/support/peer.h"
@@ -91,6 +92,15 @@ TEST(ServerCertificates, AreBoundedInNumberAndAge) {
   EXPECT_FALSE(ServerCertificates(then).contains("pod0"));
   EXPECT_TRUE(ServerCertificates({then.at + 25h, 0}).contains("pod1499"));
   EXPECT_FALSE(ServerCertificates({then.at + 26h, 0}).contains("pod1499"));
+}
+
+TEST(CaStore, ForgetsFilesWhoseNamesComeAndGo) {
+  const Server server(kDaySeconds);
+  std::string file = server.certificate.cert_file();
+  const std::weak_ptr<X509_STORE> first = CaStore(file).value();
+  EXPECT_FALSE(first.expired());
+  for (std::size_t i = 0; i < kMaxCaFiles; ++i) ASSERT_TRUE(CaStore(file.insert(0, "/")).ok());
+  EXPECT_TRUE(first.expired());
 }
 
 }  // namespace server_certificates_test
