@@ -1,7 +1,5 @@
 #pragma once
-#include <cstddef>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,7 +10,3 @@ std::string Gzip(std::string_view text);
 using TextSink = std::function<void(std::string_view)>;
 using TextPieces = std::function<void(const TextSink& sink)>;
 std::string GzipPieces(const TextPieces& text);
-
-// What `bytes` become, which are in gzip or zlib format, or raw deflate as some web servers send it. A longer result is cut at
-// `max_bytes`, and one that ends early is as long as it came. Nothing when they are in none of these formats.
-std::optional<std::string> Inflate(std::string_view bytes, std::size_t max_bytes);

@@ -49,8 +49,6 @@ void Stream::Close() {
   socket_.Close();
 }
 
-std::size_t Stream::pending() const { return tls_ ? tls_->pending() : 0; }
-
 absl::Status Stream::Connect(const Deadline& deadline) {
   Close();
   auto socket = IsPath(options_.host) ? Dial(options_.host, deadline)

@@ -49,10 +49,8 @@ class Stream {
 
   void Close();
   bool open() const { return socket_.open(); }
-  // To sleep on, once pending() is 0; -1 when not connected.
+  // To sleep on; -1 when not connected. poll(2) does not see the rest of a TLS record (16 KiB) that was read in part.
   int fd() const { return socket_.fd(); }
-  // Bytes that were taken off the socket already: poll(2) on fd() knows nothing of them.
-  std::size_t pending() const;
   // "10.0.0.1:6379", "tls redis.example:6379": how errors name the peer.
   const std::string& name() const { return name_; }
 

@@ -254,10 +254,6 @@ absl::StatusOr<IoStep> TlsClient::Write(const char* bytes, std::size_t size) {
   return IoStep{std::exchange(state_->taken, 0), 0};
 }
 
-std::size_t TlsClient::pending() const {
-  return static_cast<std::size_t>(SSL_pending(state_->ssl));
-}
-
 std::optional<PeerCertificate> TlsClient::certificate() const { return CertificateOf(state_->ssl); }
 
 NegotiatedTls TlsClient::negotiated() const { return NegotiatedOf(state_->ssl); }

@@ -30,7 +30,6 @@ class TlsClient {
   absl::StatusOr<IoStep> Handshake();
   absl::StatusOr<IoStep> Read(char* buffer, std::size_t size);
   absl::StatusOr<IoStep> Write(const char* bytes, std::size_t size);  // some of them
-  std::size_t pending() const;
   std::optional<PeerCertificate> certificate() const;  // the server's, once the handshake has ended
   NegotiatedTls negotiated() const;                    // once it has succeeded
 

@@ -10,9 +10,9 @@
 #include <gtest/gtest.h>
 
 #include "common/guarded.h"
+#include "tests/support/files.h"
 #include "tests/support/loopback.h"
 #include "tests/support/wait.h"
-#include "zlib.h"
 
 using namespace std::chrono_literals;
 
@@ -152,27 +152,13 @@ TEST_F(HttpServerTest, ClosesWhenAsked) {
   }
 }
 
-std::string Gunzip(const std::string& text, std::size_t size) {
-  std::string out(size + 1, '\0');
-  z_stream z{};
-  EXPECT_EQ(inflateInit2(&z, 31), Z_OK);
-  z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
-  z.avail_in = static_cast<uInt>(text.size());
-  z.next_out = reinterpret_cast<Bytef*>(out.data());
-  z.avail_out = static_cast<uInt>(out.size());
-  EXPECT_EQ(inflate(&z, Z_FINISH), Z_STREAM_END);
-  out.resize(z.total_out);
-  inflateEnd(&z);
-  return out;
-}
-
 TEST_F(HttpServerTest, CompressesForThoseWhoAcceptIt) {
   Socket s = Connect();
   Reply r = Ask(s, "GET", "/page", "Accept-Encoding: gzip\r\n");
   EXPECT_EQ(r.headers["Content-Encoding"], "gzip");
   EXPECT_EQ(r.headers["Vary"], "Accept, Accept-Encoding");
   EXPECT_LT(r.body.size(), 5000u);
-  EXPECT_EQ(Gunzip(r.body, kPage.size()), kPage);
+  EXPECT_EQ(Gunzip(r.body), kPage);
   EXPECT_EQ(Ask(s, "HEAD", "/page", "Accept-Encoding: gzip\r\n").headers["Content-Length"],
             r.headers["Content-Length"]);
   EXPECT_EQ(Ask(s, "GET", "/page", "Accept-Encoding: gzip;q=0\r\n").body, kPage);

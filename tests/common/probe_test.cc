@@ -5,10 +5,12 @@
 #include <future>
 
 #include "common/app/probe_routes.h"
+#include "common/gzip.h"
 #include "common/http/client.h"
 #include "common/scrape/probe_page.h"
 #include "common/scrape/probe_set.h"
 #include "tests/common/exporting.h"
+#include "tests/support/files.h"
 #include "tests/support/tls_peer.h"
 
 using namespace std::chrono_literals;
@@ -75,7 +77,7 @@ TEST(ProbePage, LargeTableIsWrittenAndCompressedInPieces) {
   const std::string text = page.Render();
   EXPECT_EQ(std::ranges::count(text, '{'), 20'000);
   page.Write([&](std::string_view piece) { EXPECT_LT(piece.size(), text.size() / 2); });
-  EXPECT_EQ(Inflate(GzipPieces([&](const TextSink& sink) { page.Write(sink); }), 2 * text.size()), text);
+  EXPECT_EQ(Gunzip(GzipPieces([&](const TextSink& sink) { page.Write(sink); })), text);
 }
 
 // Lets a test decide when a probe ends.

@@ -142,10 +142,8 @@ TEST(StreamTls, HoldsBytesThatTheSocketNoLongerHas) {
   ASSERT_TRUE(stream.Connect(Deadline::In(5s)).ok());
   ASSERT_TRUE(stream.Send("ping", Deadline::In(5s)).ok());
   EXPECT_EQ(*Read(stream, Deadline::In(5s), 4), "0123");
-  EXPECT_EQ(stream.pending(), 6u);
   EXPECT_EQ(*Read(stream, Deadline(Clock::now()), 4), "4567");
   EXPECT_EQ(*Read(stream, Deadline(Clock::now())), "89");
-  EXPECT_EQ(stream.pending(), 0u);
 }
 
 TEST(StreamTls, SaysWhyItDoesNotTrust) {

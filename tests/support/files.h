@@ -7,7 +7,7 @@
 #include <iterator>
 #include <string>
 
-#include "common/gzip.h"
+#include "zlib.h"
 
 // A directory that goes with its owner.
 class TemporaryDirectory {
@@ -42,10 +42,25 @@ inline std::string SourceText(const std::string& path) {
   return text;
 }
 
-// The same for a long recording, which is stored as PATH.gz.
-inline std::string CompressedSourceText(const std::string& path) {
-  constexpr std::size_t kMaxBytes = 4 << 20;
-  std::string text = Inflate(SourceText(path + ".gz"), kMaxBytes).value_or("");
-  EXPECT_TRUE(!text.empty() && text.size() < kMaxBytes) << path;
+// The test fails unless `bytes` are one complete gzip stream.
+inline std::string Gunzip(std::string bytes) {
+  constexpr int kGzipWindow = 15 + 16;
+  z_stream stream{};
+  int status = inflateInit2(&stream, kGzipWindow);
+  stream.next_in = reinterpret_cast<Bytef*>(bytes.data());
+  stream.avail_in = static_cast<uInt>(bytes.size());
+  std::string text;
+  while (status == Z_OK) {
+    char buffer[16 << 10];
+    stream.next_out = reinterpret_cast<Bytef*>(buffer);
+    stream.avail_out = sizeof buffer;
+    status = inflate(&stream, Z_NO_FLUSH);
+    text.append(buffer, sizeof buffer - stream.avail_out);
+  }
+  inflateEnd(&stream);
+  EXPECT_EQ(status, Z_STREAM_END);
   return text;
 }
+
+// Like SourceText(), for a long recording, which is stored as PATH.gz.
+inline std::string CompressedSourceText(const std::string& path) { return Gunzip(SourceText(path + ".gz")); }
