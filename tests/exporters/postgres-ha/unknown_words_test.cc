@@ -69,6 +69,17 @@ std::vector<Changed> ChangesOf(const std::string& text) {
 // The conclusions by name. A missing one is unknown.
 using Verdicts = std::map<std::string, std::string>;
 
+// Adds the series of these metrics, except those that have the unknown word in a label.
+void AddSeries(const std::string& page, const std::vector<std::string>& metrics, Verdicts& verdicts) {
+  for (auto& metric : metrics) {
+    const std::string start = "\n" + metric + "{";
+    for (std::size_t at = page.find(start); at != page.npos; at = page.find(start, at + 1)) {
+      const std::string row = page.substr(at + 1, page.find('\n', at + 1) - at - 1);
+      if (row.find("xyzzy") == row.npos) verdicts[row.substr(0, row.rfind(' '))] = row.substr(row.rfind(' ') + 1);
+    }
+  }
+}
+
 // Each conclusion that is known after the change must equal the one before it.
 void Compare(const Verdicts& before, const Verdicts& after, const std::string& where,
              std::map<std::string, int>& wrong) {
@@ -117,6 +128,14 @@ std::map<std::string, Server> ServersOf(const std::string& cluster) {
   return servers;
 }
 
+PatroniLook LookOf(const Answers& answers) {
+  PatroniLook look = ParseCluster(answers.cluster).value_or(PatroniLook());
+  if (auto config = ParsePatroniConfig(answers.config); config.ok()) look.config = *config;
+  if (auto status = ParsePatroniStatus(answers.status); status.ok()) look.watchdog_failed = status->watchdog_failed;
+  look.asked = "127.0.0.1:28002";
+  return look;
+}
+
 enum class Refuses { kNone, kLeader, kOthers };
 
 Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<std::string, Server>& servers,
@@ -131,16 +150,11 @@ Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<st
   options.forget_after = std::chrono::hours(1);
   options.sites = {site};
   DataSet set(options);
+  const PatroniLook first = LookOf(before);
+  const PatroniLook later = LookOf(after);
   for (double t = 0; t < 16; t += 0.5) {
-    const Answers& told = t < 6 ? before : after;
-    if (t == std::floor(t / 2) * 2) {
-      auto look = ParseCluster(told.cluster);
-      if (!look.ok()) look = PatroniLook();
-      if (auto config = ParsePatroniConfig(told.config); config.ok()) look->config = *config;
-      if (auto status = ParsePatroniStatus(told.status); status.ok()) look->watchdog_failed = status->watchdog_failed;
-      look->asked = "127.0.0.1:28002";
-      Deliver(set, EvidenceOf("patroni home/10.0.0.1:8008", {"home", ""}, t, 0.01, *look));
-    }
+    if (t == std::floor(t / 2) * 2)
+      Deliver(set, EvidenceOf("patroni home/10.0.0.1:8008", {"home", ""}, t, 0.01, t < 6 ? first : later));
     std::vector<std::pair<MemberId, std::string>> asked;
     for (auto& [id, m] : set.members().all())
       asked.emplace_back(id, m.address.host + ":" + std::to_string(m.address.port));
@@ -161,15 +175,14 @@ Verdicts JudgedBy(const Answers& before, const Answers& after, const std::map<st
   if (line.split_brain) verdicts["split"] = "yes";
   const Grade next = Describe(set, now).next.grade;
   if (next == Grade::kGood) verdicts["survives"] = "yes";
-  std::istringstream page(PageOf(set, 16));
-  for (std::string row; std::getline(page, row);)
-    for (std::string name :
-         {"postgres_ha_patroni_failover_candidates", "postgres_ha_patroni_role_disagreement",
-          "postgres_ha_patroni_running", "postgres_ha_leader_elsewhere", "postgres_ha_patroni_paused",
-          "postgres_ha_patroni_synchronous_mode", "postgres_ha_patroni_standby_cluster"})
-      if (row.starts_with(name + "{") && row.find("xyzzy") == row.npos &&
-          !row.ends_with("elsewhere{pg_cluster=\"orders\"} 0"))
-        verdicts[row.substr(0, row.rfind(' '))] = row.substr(row.rfind(' ') + 1);
+  AddSeries(PageOf(set, 16),
+            {"postgres_ha_patroni_failover_candidates", "postgres_ha_patroni_role_disagreement",
+             "postgres_ha_patroni_running", "postgres_ha_leader_elsewhere", "postgres_ha_patroni_paused",
+             "postgres_ha_patroni_synchronous_mode", "postgres_ha_patroni_standby_cluster"},
+            verdicts);
+  std::erase_if(verdicts, [](auto& item) {
+    return item.first.starts_with("postgres_ha_leader_elsewhere") && item.second == "0";
+  });
   return verdicts;
 }
 
@@ -201,6 +214,7 @@ TEST(UnknownWords, FromPatroniChangeNoConclusion) {
     const auto servers = ServersOf(recorded.cluster);
     for (Refuses refuses : {Refuses::kNone, Refuses::kLeader, Refuses::kOthers}) {
       const Verdicts known = JudgedBy(recorded, recorded, servers, refuses);
+      EXPECT_FALSE(known.empty()) << name;
       for (auto part : {&Answers::cluster, &Answers::config, &Answers::status}) {
         int i = 0;
         for (auto& changed : ChangesOf(recorded.*part)) {
@@ -279,11 +293,8 @@ Verdicts HaproxyVerdicts(const std::string& csv) {
   facts.Step("on-premise", {"http://10.0.0.9:7000/;csv", true, *servers}, At(0));
   Samples samples;
   ShowHaproxies(options.name, facts.Status(options, members, roles, NowAt(1).at), NowAt(1), samples);
-  std::istringstream page(RenderPage({&samples}, Format::kText));
-  for (std::string row; std::getline(page, row);)
-    for (std::string name : {"postgres_ha_haproxy_routing_mismatch{", "postgres_ha_haproxy_server_up{"})
-      if (row.starts_with(name) && row.find("xyzzy") == row.npos)
-        verdicts[row.substr(0, row.rfind(' '))] = row.substr(row.rfind(' ') + 1);
+  AddSeries(RenderPage({&samples}, Format::kText),
+            {"postgres_ha_haproxy_routing_mismatch", "postgres_ha_haproxy_server_up"}, verdicts);
   return verdicts;
 }
 
