@@ -1,5 +1,6 @@
 #pragma once
 #include <string>
+#include <utility>
 
 #include "common/deadline.h"
 #include "common/verdict/judge.h"
@@ -17,3 +18,12 @@ class EyeBoard {
   virtual void Post(Evidence evidence) = 0;
   virtual Pace pace() = 0;
 };
+
+// Announces a poll, and returns its start and its deadline. When many servers fail at once, that may wait for the
+// board's lock for longer than a poll may take. The wait is not taken from the time that the server has to respond.
+template <class Evidence>
+std::pair<Instant, Deadline> BeginPoll(EyeBoard<Evidence>& board, const std::string& eye, const Deadline& due) {
+  const Duration allowed = due.at() - board.Begin(eye, due);
+  const Instant begin = Clock::now();
+  return {begin, Deadline(begin + allowed)};
+}

@@ -33,12 +33,6 @@ absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
   return ParseInfo(reply->text);
 }
 
-std::pair<Instant, Deadline> BeginPoll(EyeBoard<RedisEvidence>& board, const std::string& eye, const Deadline& due) {
-  const Duration allowed = due.at() - board.Begin(eye, due);
-  const Instant begin = Clock::now();
-  return {begin, Deadline(begin + allowed)};
-}
-
 void NodeEye::Recognise(const Info& info) {
   if (info.run_id.empty() || info.run_id == run_id_) return;
   restarts_ += !run_id_.empty();

@@ -2,7 +2,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "common/scrape/scrape.h"
 #include "exporters/redis-sentinel/evidence.h"
@@ -47,7 +46,3 @@ class NodeEye : public Collector {
 
 // The outcome of INFO alone.
 absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply);
-
-// Announces a poll, and returns its start and its deadline. When a machine with many servers fails, that may wait for the
-// board's lock for longer than a poll may take. The wait is not taken from the time that the server has to respond.
-std::pair<Instant, Deadline> BeginPoll(EyeBoard<RedisEvidence>& board, const std::string& eye, const Deadline& due);
