@@ -9,8 +9,8 @@ AnchorEye::AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor)
       anchor_(std::move(anchor)),
       eye_("anchor " + ToText(anchor_)) {}
 
-Next AnchorEye::Look(const Deadline& deadline) {
-  const Instant begin = board_->Begin(eye_, deadline);
+Next AnchorEye::Look(const Deadline& due) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
   auto socket = Dial(anchor_.host, anchor_.port, deadline);
   bool refused = IsRefused(socket.status());
   board_->Post({{eye_, begin, Clock::now()}, {}, AnchorLook{socket.ok() || refused}});

@@ -11,7 +11,7 @@
 class AnchorEye : public Collector {
  public:
   AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor);
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
  private:
   const std::shared_ptr<EyeBoard<Evidence>> board_;

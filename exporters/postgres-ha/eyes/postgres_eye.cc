@@ -75,8 +75,8 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       address_(options.server_name.empty() ? "" : options.host),
       session_(std::move(options)) {}
 
-Next PostgresEye::Look(const Deadline& deadline) {
-  const Instant begin = board_->Begin(eye_, deadline);
+Next PostgresEye::Look(const Deadline& due) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
   SqlLook look;
   // Standbys refuse to listen.
   const int session = session_.connection().open() ? session_.connection().sessions() : 0;
@@ -97,7 +97,7 @@ Next PostgresEye::Look(const Deadline& deadline) {
     more.push_back(ActivityStatements());
     activity_asked_ = begin;
   }
-  const bool logins = activity && board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, begin); });
+  const bool logins = activity && distrusted_;
   if (logins) more.push_back({kLogins});
   auto answers = session_.SeeAnd(more, deadline, look);
   const absl::Status status = answers.status();
@@ -116,6 +116,7 @@ Next PostgresEye::Look(const Deadline& deadline) {
   look.heartbeats = HeartbeatsTold(session_.connection());
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
   RenewSharedSession(begin);
+  distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
 
   bool fast = board_->pace() == Pace::kFast;
   // A session that breaks is seen at once: the server's last words wake the eye.

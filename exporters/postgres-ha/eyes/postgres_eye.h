@@ -17,7 +17,7 @@ class PostgresEye : public Collector {
   PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
               Duration interval, Duration patience);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
  private:
   void RenewSharedSession(Instant now);
@@ -30,6 +30,7 @@ class PostgresEye : public Collector {
   Session session_;
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
+  bool distrusted_ = false;  // It is read after a poll, because the wait for the board is no part of one.
   Instant waits_asked_ = Instant(), activity_asked_ = Instant();
   std::string own_name_;
   int named_session_ = 0;  // The session in which the server reported that name.

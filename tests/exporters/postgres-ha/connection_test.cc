@@ -6,7 +6,9 @@
 #include <sys/stat.h>
 
 #include "exporters/postgres-ha/eyes/anchor_eye.h"
+#include "exporters/postgres-ha/eyes/postgres_eye.h"
 #include "tests/common/isolated.h"
+#include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
 #include "tests/support/tls_peer.h"
@@ -119,6 +121,26 @@ TEST(PostgresConnection, CertificatesAreReadForEachSession) {
   EXPECT_TRUE(connection.Open(Deadline::In(5s)).ok());
   connection.Close();
   EXPECT_THAT(connection.Open(Deadline::In(5s)).ToString(), HasSubstr("ca.pem"));
+}
+
+// Each poll seems to have waited 20 s for the board's lock.
+struct BusyBoard : DataSetBoard {
+  BusyBoard() : DataSetBoard(DataSet(OneSite()), {}) {}
+  Instant Begin(const std::string&, const Deadline&) override { return Clock::now() - 20s; }
+  void Post(Evidence evidence) override { poll = std::get<SqlLook>(evidence.seen); }
+  SqlLook poll;
+};
+
+TEST(PostgresPoll, WaitingForTheBoardIsNoTimeout) {
+  Peer peer([](const Socket& s) {
+    Heard(s);
+    Deadline::In(100ms).Wait(s.fd(), POLLIN);  // The server needs some time to respond.
+    Send(s, kDenied, Deadline::In(5s));
+    AwaitClose(s);
+  });
+  const auto board = std::make_shared<BusyBoard>();
+  PostgresEye(board, {"on-premise", "pg1"}, To(peer), 250ms, 10s).Look(Deadline::In(-10s));
+  EXPECT_EQ(board->poll.answer, Answer::kDenied) << board->poll.error;
 }
 
 struct LastAnchorLook : EyeBoard<Evidence> {
