@@ -1,4 +1,5 @@
 """What processes cost, as the kernel counts it."""
+import contextlib
 import os
 import socket
 import time
@@ -13,20 +14,43 @@ def stat(pid):
 
 
 def cpu_seconds(pid):
-    """User and system time so far."""
-    fields = stat(pid)
+    """Reads the CPU clock of a process; see clock_getcpuclockid(3). One scrape is shorter than a tick of /proc."""
+    return time.clock_gettime(~pid << 3 | 2)
+
+
+def thread_seconds(pid, thread):
+    """Returns the CPU time of one thread."""
+    fields = stat(f"{pid}/task/{thread}")
     return (int(fields[11]) + int(fields[12])) / TICK
 
 
-def postgres_seconds(lab, member):
-    """CPU time of all processes of a server so far, those that ended included."""
-    with open(f"{lab.directory}/{member}/data/postmaster.pid", encoding="utf-8") as file:
+def busy_seconds(pids):
+    """Returns how long the main thread of each process has run, or has waited for a core."""
+    busy = {}
+    for pid in pids:
+        with contextlib.suppress(OSError), open(f"/proc/{pid}/schedstat", encoding="utf-8") as file:
+            running_ns, waiting_ns, _ = map(int, file.read().split())
+            busy[pid] = (running_ns + waiting_ns) / 1e9
+    return busy
+
+
+def postgres_pids(directory):
+    """Returns the processes of the server in DIRECTORY/data, the postmaster first."""
+    with open(f"{directory}/data/postmaster.pid", encoding="utf-8") as file:
         postmaster = int(file.readline())
-    fields = stat(postmaster)
-    ended = (int(fields[13]) + int(fields[14])) / TICK
     with open(f"/proc/{postmaster}/task/{postmaster}/children", encoding="utf-8") as file:
-        children = file.read().split()
-    return ended + sum(cpu_seconds(pid) for pid in [postmaster, *children])
+        return [postmaster, *map(int, file.read().split())]
+
+
+def postgres_seconds(directory):
+    """Returns the CPU time of all processes of a server so far, including those that have ended."""
+    pids = postgres_pids(directory)
+    fields = stat(pids[0])
+    seconds = (int(fields[13]) + int(fields[14])) / TICK
+    for pid in pids:
+        with contextlib.suppress(OSError):
+            seconds += cpu_seconds(pid)
+    return seconds
 
 
 def cpu_ticks():
@@ -44,9 +68,9 @@ def stolen_percent(before):
 
 def background(lab, seconds):
     """CPU seconds a second that each server uses while no exporter asks it anything."""
-    before = {member: postgres_seconds(lab, member) for member in lab.members}
+    before = {member: postgres_seconds(f"{lab.directory}/{member}") for member in lab.members}
     time.sleep(seconds)
-    return {member: (postgres_seconds(lab, member) - before[member]) / seconds
+    return {member: (postgres_seconds(f"{lab.directory}/{member}") - before[member]) / seconds
             for member in lab.members}
 
 
