@@ -39,6 +39,8 @@ class DnsFacts {
   std::optional<ProbeOutcome> ResolveOutcomeOf(const DnsLook& look) const;
   // What was unsent was our own fault: then the outcome is not known.
   void ForgetUnsent();
+  // Records that the server responded to an earlier process.
+  void NoteReached() { reached_ = true; }
   // Counts queries over UDP that belong to no look of this class.
   void CountSent(int queries) {
     sent_.udp += queries;

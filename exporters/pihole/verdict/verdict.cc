@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "common/endpoint/host_port.h"
 #include "exporters/pihole/verdict/dns_pace.h"
 
 namespace {
@@ -54,6 +55,7 @@ Piholes::Watched Piholes::Configured(const PiholeOptions& o, bool is_route) {
   auto known = (is_route ? routes_ : piholes_).extract(o.name);
   Watched watched = known ? std::move(known.mapped()) : Watched{Service(service), {}, {}, {}, false, "", {}, 0, {}};
   watched.service.Configure(service);
+  watched.address = ToText(HostPort{o.dns.host, o.dns.port});
   watched.dns.Configure(options_.probes, options_.intervals.chaos);
   watched.degradation.Configure(options_.probes, options_.intervals.dns);
   watched.warnings.Configure(options_);
@@ -154,7 +156,10 @@ DnsLook Piholes::Judged(const DnsLook& look, Watched& watched, const Now& now) {
       seen.outcome = ProbeOutcome::kNotBlocked;
   // The eye has tried other well-known names. A Pi-hole that has never resolved one may allow only a few on purpose.
   if (const auto resolve = watched.dns.ResolveOutcomeOf(look)) {
-    watched.has_resolved = watched.has_resolved || resolve == ProbeOutcome::kPassed;
+    if (!watched.has_resolved && resolve == ProbeOutcome::kPassed) {
+      watched.has_resolved = true;
+      ++own_saved_revision_;
+    }
     watched.blocks_everything = watched.has_resolved && resolve == ProbeOutcome::kBlocked;
   }
   for (auto& seen : judged.probes)
@@ -386,6 +391,11 @@ JsonObject Piholes::SaveDetails(const Now&) const {
   JsonObject tracked;
   for (auto& [name, watched] : routes_) tracked.emplace_back(name, watched.route->Save());
   if (!tracked.empty()) details.emplace_back("tracked", tracked);
+  JsonObject resolved;
+  for (auto* all : {&piholes_, &routes_})
+    for (auto& [name, watched] : *all)
+      if (watched.has_resolved) resolved.emplace_back(name, watched.address);
+  details.emplace_back("resolved", resolved);
   return details;
 }
 
@@ -401,6 +411,12 @@ void Piholes::RestoreDetails(JsonView file, const Now& now) {
     auto url = seat["url"].String(), sid = seat["sid"].String();
     if (Find(std::string(pihole)) != nullptr && url && plain(sid))
       seats_[std::string(pihole)] = {std::string(*url), std::string(*sid)};
+  }
+  for (auto& [name, address] : file["resolved"].Members()) {
+    Watched* watched = Find(std::string(name));
+    if (watched == nullptr || address.String() != watched->address) continue;
+    watched->has_resolved = true;
+    watched->dns.NoteReached();
   }
   std::set<std::string> names;
   for (auto& [name, watched] : piholes_) names.insert(name);

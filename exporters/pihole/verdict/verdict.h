@@ -78,7 +78,8 @@ class Piholes final : public ServiceVerdict {
     FailureWindow failure_window = {};            // Of resolving. Blocking that is paused again and again is no fault.
     std::optional<PiholeState> failed_state = {};  // The last one in which it did not resolve.
     bool intermittent = false;
-    bool has_resolved = false;
+    std::string address = {};        // Of its DNS server.
+    bool has_resolved = false;       // For the exporter, also before a restart.
     bool blocks_everything = false;  // Even the names that it used to resolve.
     std::optional<RouteHolder> route = {};  // Present for a route.
 
@@ -102,7 +103,8 @@ class Piholes final : public ServiceVerdict {
   DnsLook Judged(const DnsLook& look, Watched& watched, const Now& now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;
-  // Seats (SIDs: the file is for the owner only), drift, and the name of this installation.
+  // Seats (SIDs: the file is for the owner only), drift, which servers have resolved names, and the name of this
+  // installation.
   JsonObject SaveDetails(const Now& now) const override;
   void RestoreDetails(JsonView file, const Now& now) override;
 

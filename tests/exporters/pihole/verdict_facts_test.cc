@@ -59,4 +59,31 @@ TEST(PiholesFacts, SinceWhenPiholesDifferSurvivesARestart) {
   EXPECT_EQ(ValueOf(next, 611, since), "1700000010");
 }
 
+// Either failure is unknown for a Pi-hole that has never served the exporter.
+TEST(PiholesFacts, ARestartDoesNotSilenceTheOutageOfAPiholeThatServedBefore) {
+  const Outcomes all_blocked{{"resolve", ProbeOutcome::kBlocked}, {"uncached", ProbeOutcome::kBlocked}};
+  const auto at_address = [](const std::string& dns) {
+    return Piholes(PiholesFrom("piholes: [{name: a, dns: " + dns + ", api: {url: 'http://10.0.0.2'}}]").value());
+  };
+  Piholes first = at_address("10.0.0.2");
+  Feed(first, Api(0, "a", ApiState::kOk, Blocking::kEnabled));
+  const std::string never_served = first.Save(NowAt(0));
+  const int revision = first.saved_revision();
+  Feed(first, Dns(1, "a"));
+  EXPECT_GT(first.saved_revision(), revision);
+  const std::string served = first.Save(NowAt(2));
+  for (const Outcomes& failure : {all_blocked, Each(ProbeOutcome::kTimeout)}) {
+    const auto up_after = [&](const std::string& saved, const std::string& dns) {
+      Piholes next = at_address(dns);
+      EXPECT_TRUE(next.Restore(saved, NowAt(10)).ok());
+      Feed(next, Api(10, "a", ApiState::kOk, Blocking::kEnabled));
+      for (double at : {11, 12, 13}) Feed(next, Dns(at, "a", failure));
+      return ValueOf(next, 14, "ha_service_up{service=\"dns\",scope=\"all\"}");
+    };
+    EXPECT_EQ(up_after(served, "10.0.0.2"), "0");
+    EXPECT_EQ(up_after(served, "10.0.0.3"), "") << "this is another server";
+    EXPECT_EQ(up_after(never_served, "10.0.0.2"), "");
+  }
+}
+
 }  // namespace verdict_facts_test
