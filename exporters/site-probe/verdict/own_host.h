@@ -91,6 +91,7 @@ class Reachability {
   void Observe(const AnchorLook& look);
 
   bool HasResponded(const std::string& resolver) const { return responsive_resolvers_.contains(resolver); }
+  bool HasLedToSite(const std::string& resolver) const { return site_resolvers_.contains(resolver); }
   // Why a site is down or unknown. Null if its last request passed or is missing.
   const Cause* Explain(const SiteSnapshot& site, bool served_by_proxy) const;
 
@@ -108,6 +109,7 @@ class Reachability {
   std::set<std::string> ipv6_anchors_;
   std::set<std::string> reached_sites_;         // These have served the exporter.
   std::set<std::string> responsive_resolvers_;  // These have given a conclusive response.
+  std::set<std::string> site_resolvers_;        // These have returned the address of a site.
   bool has_ipv6_ = false;                       // Some server has responded over IPv6.
   int saved_revision_ = 0;
 };

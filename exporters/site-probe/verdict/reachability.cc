@@ -44,6 +44,7 @@ void Reachability::Configure(const SitesOptions& options) {
     if (IsIpv6(HostOf(anchor))) ipv6_anchors_.insert(anchor.name);
   KeepConfigured(options.sites, reached_sites_);
   KeepConfigured(options.resolvers, responsive_resolvers_);
+  KeepConfigured(options.resolvers, site_resolvers_);
 }
 
 void Reachability::NoteIpv6Response() {
@@ -67,11 +68,12 @@ Result Reachability::Observe(const CheckLook& look, Conditions conditions) {
 
 Result Reachability::Observe(const PathLook& look, Conditions conditions) {
   if (look.dns.conclusive() && responsive_resolvers_.insert(look.resolver).second) ++saved_revision_;
+  const bool is_site =
+      look.destination != kSeveralSites && look.destination != kForeignAddress && look.destination != kNoAddress;
+  if (is_site && site_resolvers_.insert(look.resolver).second) ++saved_revision_;
   // A resolver may serve its clients and drop queries from elsewhere.
   if (!look.http || !HasResponded(look.resolver)) return Result::kVoid;
   const std::string address = look.dns.addresses.empty() ? "" : look.dns.addresses.front();
-  const bool is_site =
-      look.destination != kSeveralSites && look.destination != kForeignAddress && look.destination != kNoAddress;
   return ClassifyAt(is_site ? look.destination : "", OutcomeAt(address, *look.http), conditions);
 }
 
@@ -112,11 +114,13 @@ const Cause* Reachability::Explain(const SiteSnapshot& site, bool served_by_prox
 JsonObject Reachability::Save() const {
   return {{"reached", JsonArray(reached_sites_.begin(), reached_sites_.end())},
           {"heard", JsonArray(responsive_resolvers_.begin(), responsive_resolvers_.end())},
+          {"led_to_site", JsonArray(site_resolvers_.begin(), site_resolvers_.end())},
           {"heard_ipv6", has_ipv6_}};
 }
 
 void Reachability::Restore(JsonView file) {
   reached_sites_.merge(ReadReached(file, "reached", "site"));
   responsive_resolvers_.merge(ReadReached(file, "heard", "site_path"));
+  for (JsonView name : file["led_to_site"].Items()) site_resolvers_.emplace(name.String().value_or(""));
   has_ipv6_ = file["heard_ipv6"].Bool().value_or(false);
 }

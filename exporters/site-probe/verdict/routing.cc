@@ -34,13 +34,6 @@ std::optional<RecordChange> Routing::Observe(const PathLook& look, Instant begin
   return RecordChange{from, to};
 }
 
-bool Routing::RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const {
-  return !record_site_.empty() && std::ranges::any_of(resolvers_, [&](const ResolverTracker& server) {
-    if (server.role() != ResolverRole::kAuthoritative || server.Destination(now) != kForeignAddress) return false;
-    return std::ranges::find_first_of(addresses, server.Response(now)->addresses) != addresses.end();
-  });
-}
-
 std::map<std::string, int> Routing::Votes(const SiteList& sites, Instant now) const {
   std::map<std::string, int> votes;
   for (auto& resolver : resolvers_) {

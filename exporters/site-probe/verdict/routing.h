@@ -65,8 +65,6 @@ class Routing {
   const NamedList<ResolverTracker>& resolvers() const { return resolvers_; }
   // The site to which the record points. Empty if that is unknown.
   const std::string& record_site() const { return record_site_; }
-  // Whether the record has left the sites, and an authoritative server now returns one of these addresses.
-  bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
   // How many resolvers send clients to each site. A site without any is omitted.
   std::map<std::string, int> Votes(const SiteList& sites, Instant now) const;
   // Whether a resolver sends its clients to several sites at once.

@@ -65,7 +65,7 @@ void Sites::Step(SiteEvidence evidence, const Now& now) {
   } else if (auto* path = std::get_if<PathLook>(&observation)) {
     if (path->http) clocks_.Correct(*path->http, now);
     // A private address in the public record is no resolver's own entry, and users outside cannot reach it.
-    if (path->http && path->http->at_doubtful_address && routing_.RecordMovedTo(path->dns.addresses, now.at))
+    if (path->http && path->http->at_doubtful_address && RecordMovedTo(path->dns.addresses, now.at))
       path->http->reason = Reason::kDnsForeign;
     pending_.push_back(std::move(evidence));
   } else if (auto* anchor = std::get_if<AnchorLook>(&observation)) {
@@ -133,6 +133,15 @@ void Sites::Evaluate(const Look& times, const PathLook& look, bool network_worke
   }
   failovers_.UpdateActiveSite(sites_, routing_, clients_.all(), now);
   clients_.all().SetSplitBrain(IsSplit(now.at));
+}
+
+bool Sites::RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const {
+  return std::ranges::any_of(routing_.resolvers(), [&](const ResolverTracker& server) {
+    const bool has_left_the_sites =
+        reachability_.HasLedToSite(server.name()) && server.Destination(now) == kForeignAddress;
+    if (server.role() != ResolverRole::kAuthoritative || !has_left_the_sites) return false;
+    return std::ranges::find_first_of(addresses, server.Response(now)->addresses) != addresses.end();
+  });
 }
 
 bool Sites::ServedByProxy() const {

@@ -128,6 +128,8 @@ class Sites final : public ServiceVerdict {
   void EvaluatePending(const Now& now);
   void Evaluate(const Look& times, const CheckLook& look, bool network_worked, const Now& now);
   void Evaluate(const Look& times, const PathLook& look, bool network_worked, const Now& now);
+  // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
+  bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
   bool ServedByProxy() const;
   WireguardSnapshot TunnelSnapshot(const Now& now) const;
   std::vector<const Service*> Services() const override;

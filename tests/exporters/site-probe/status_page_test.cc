@@ -165,6 +165,13 @@ TEST(SitesReport, APrivateAddressIsAnOutageOnlyIfThePublicRecordHasIt) {
   const ReportCard card = ReportAt(sites, 196).now;
   EXPECT_EQ(RowOf(card, "Do now"), "Correct the record, and the DNS updater that wrote it.");
   EXPECT_THAT(RowOf(card, "Clients"), testing::HasSubstr("192.168.0.10, which belongs to no site"));
+
+  const std::string saved = sites.Save(NowAt(200));
+  sites = Sites(TwoSites());
+  ASSERT_TRUE(sites.Restore(saved, NowAt(205)).ok());
+  for (double at = 205; at < 230; at += 5)
+    for (auto* resolver : {"record", "a", "b", "c"}) poll(at, resolver, true);
+  EXPECT_EQ(Up(sites, 226, "all"), "0") << "a restart must not silence the outage";
 }
 
 TEST(SitesReport, AnOldFailureIsNotTheCauseOfALaterUnknownState) {
