@@ -19,6 +19,7 @@ struct PeerCertificate {
   std::string serial_number = {};  // In hexadecimal.
   std::vector<std::string> dns_names = {};
   double chain_validity_seconds = 0;  // The whole validity period of the one that expires at chain_not_after.
+  bool is_for_other_name = false;     // Whatever its fault. False if the client requested an address instead of a name.
 };
 
 // What a completed TLS handshake has agreed on.

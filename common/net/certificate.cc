@@ -75,7 +75,7 @@ std::vector<std::string> DnsNames(const X509* certificate) {
   return names;
 }
 
-PeerCertificate Describe(X509* own, const STACK_OF(X509) * chain) {
+PeerCertificate Describe(X509* own, const STACK_OF(X509) * chain, const SSL* connection) {
   PeerCertificate c;
   c.not_before_unix_seconds = UnixSeconds(X509_get0_notBefore(own));
   c.not_after_unix_seconds = UnixSeconds(X509_get0_notAfter(own));
@@ -91,13 +91,16 @@ PeerCertificate Describe(X509* own, const STACK_OF(X509) * chain) {
   const ASN1_INTEGER* serial = X509_get0_serialNumber(own);
   c.serial_number = HexOf(ASN1_STRING_get0_data(serial), static_cast<std::size_t>(ASN1_STRING_length(serial)));
   c.dns_names = DnsNames(own);
+  const char* requested = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name);
+  c.is_for_other_name = requested != nullptr && X509_check_host(own, requested, 0, 0, nullptr) == 0;
   return c;
 }
 
 int VerifyAndDescribe(X509_STORE_CTX* store, void* handshake) {
   std::optional<PeerCertificate>& seen = static_cast<TlsHandshake*>(handshake)->certificate;
   X509* own = X509_STORE_CTX_get0_cert(store);
-  if (own != nullptr) seen = Describe(own, X509_STORE_CTX_get0_untrusted(store));
+  const auto* connection = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  if (own != nullptr) seen = Describe(own, X509_STORE_CTX_get0_untrusted(store), connection);
   const int result = X509_verify_cert(store);
   if (seen) seen->fault = FaultOf(X509_STORE_CTX_get_error(store));
   // Only the verified chain matters. The server may send further certificates that have long expired.
@@ -140,7 +143,7 @@ std::optional<PeerCertificate> CertificateOf(const ssl_st* connection) {
   const STACK_OF(X509)* sent = connection != nullptr ? SSL_get_peer_cert_chain(connection) : nullptr;
   if (sk_X509_num(sent) <= 0) return std::nullopt;
   X509* own = sk_X509_value(sent, 0);
-  PeerCertificate certificate = Describe(own, sent);
+  PeerCertificate certificate = Describe(own, sent, connection);
   certificate.fault = FaultOf(static_cast<int>(SSL_get_verify_result(connection)));
   if (certificate.fault == CertificateFault::kNone)
     SetFirstExpiry(own, SSL_get0_verified_chain(connection), certificate);

@@ -39,6 +39,11 @@ Reason ReasonOfCertificate(const std::optional<PeerCertificate>& certificate) {
 
 void JudgeTrust(const TlsOptions& tls, CheckResult& result) {
   result.by_ca_file = !tls.ca_file.empty();
+  // Users reject such a certificate whichever CAs they trust. A proxy presents one when it has lost the site's own.
+  const bool is_misnamed =
+      tls.verify == TlsOptions::Verify::kFull && result.certificate && result.certificate->is_for_other_name;
+  if (HasUnknownIssuer(result.reason) && result.by_ca_file && is_misnamed)
+    result.reason = Reason::kCertificateWrongName;
   if (result.reason == Reason::kCertificateUntrusted && !result.by_ca_file && !HasSystemCas()) {
     result.reason = Reason::kLocalError;
     result.detail = "this host has no CA certificates (package ca-certificates)";

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <set>
 
 #include "exporters/site-probe/eyes/http_parts.h"
 #include "tests/exporters/site-probe/servers.h"
@@ -320,6 +321,28 @@ TEST(HttpCheck, DistinguishesCertificateFaults) {
     TcpCheck tcp{{"127.0.0.1", peer.port()}, Greeting::kTls, check.tls};
     EXPECT_EQ(ReasonName(TryTcp(tcp, {}, Deadline::In(10s)).reason), c.reason);
   }
+}
+
+// An outdated ca_file may explain an unknown issuer, but not the default certificate of a proxy.
+TEST(HttpCheck, ACertificateForAnotherNameFailsWhateverTheCaFile) {
+  const Certificate trusted("DNS:shop.example");
+  const auto outcomes = [&](const std::string& names, TlsOptions::Verify verify = TlsOptions::Verify::kFull) {
+    const Certificate own(names);
+    Peer peer([&](const Socket& s) {
+      TlsSession tls(s, own);
+      AwaitClose(s);
+    });
+    HttpCheck https = CheckAt(peer, "https");
+    https.tls.ca_file = trusted.cert_file();
+    https.tls.server_name = "shop.example";
+    https.tls.verify = verify;
+    const TcpCheck starttls{
+        {"127.0.0.1", peer.port()}, Greeting::kNone, https.tls, {{DialogueStep::Action::kStartTls}}};
+    return std::set{Ask(https).outcome(), TryTcp(starttls, {}, Deadline::In(20s)).outcome()};
+  };
+  EXPECT_EQ(outcomes("DNS:3d67.traefik.default"), std::set{PollOutcome::kRefusingWork});
+  EXPECT_EQ(outcomes("DNS:shop.example"), std::set{PollOutcome::kRejectsExporter});
+  EXPECT_EQ(outcomes("DNS:3d67.traefik.default", TlsOptions::Verify::kCa), std::set{PollOutcome::kRejectsExporter});
 }
 
 TEST(HttpCheck, ItsErrorContainsNoSecret) {
