@@ -20,7 +20,7 @@ void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& al
 
 void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt) {
   failure_ratio_.Add(attempt, look.address);
-  if (look.result.certificate) certificates_.Add(*look.result.certificate, attempt.end);
+  certificates_.Observe(look.result, attempt.end);
 }
 
 void CheckTracker::SetResult(const CheckResult& result, Instant end, bool network_worked, const Now& now) {

@@ -14,12 +14,15 @@ void RecentCertificates::Configure(Duration interval) {
   remembered_for_ = std::max<Duration>(std::chrono::minutes(10), 10 * interval);
 }
 
-void RecentCertificates::Add(const PeerCertificate& certificate, Instant at) {
+void RecentCertificates::Observe(const CheckResult& result, Instant at) {
+  if (result.passed() || result.certificate)
+    std::erase_if(entries_, [&](const Entry& entry) { return at - entry.last_seen > remembered_for_; });
+  if (!result.certificate) return;
+  const PeerCertificate& certificate = *result.certificate;
   const double expiry = certificate.chain_not_after_unix_seconds;
   std::erase_if(entries_, [&](const Entry& entry) {
-    const bool same = entry.certificate.fingerprint == certificate.fingerprint &&
-                      entry.certificate.chain_not_after_unix_seconds == expiry;
-    return same || at - entry.last_seen > remembered_for_;
+    return entry.certificate.fingerprint == certificate.fingerprint &&
+           entry.certificate.chain_not_after_unix_seconds == expiry;
   });
   const auto later = std::find_if(entries_.begin(), entries_.end(), [&](const Entry& entry) {
     return entry.certificate.chain_not_after_unix_seconds >= expiry;

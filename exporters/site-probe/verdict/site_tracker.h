@@ -21,9 +21,10 @@
 // present different ones, so a later handshake must not hide a certificate that is about to expire.
 class RecentCertificates {
  public:
-  // A certificate is forgotten once only others have been seen for ten minutes or ten intervals, whichever is longer.
   void Configure(Duration interval);
-  void Add(const PeerCertificate& certificate, Instant at);
+  // A certificate is forgotten once the server has worked without it, or has presented only others, for ten minutes or
+  // ten intervals, whichever is longer.
+  void Observe(const CheckResult& result, Instant at);
 
   // The certificate whose chain expires first. It remains available while the server is down.
   std::optional<PeerCertificate> FirstToExpire() const;

@@ -70,6 +70,17 @@ TEST(Certificates, ARenewalShowsAfterTenMinutesAndAnOutageForgetsNothing) {
   EXPECT_EQ(Days(sites, 5611, "expiry", "backend"), 90);
 }
 
+// The check has a new URL, or no longer redirects to HTTPS.
+TEST(Certificates, AreForgottenOnceTheCheckPassesWithoutOne) {
+  Sites sites(TwoSites());
+  Step(sites, Handshake(0, "backend", 3));
+  Step(sites, Check(595, "home", "backend"));
+  EXPECT_EQ(Days(sites, 596, "expiry", "backend"), 3) << "a kept connection shows none";
+  Step(sites, Check(605, "home", "backend"));
+  EXPECT_EQ(Days(sites, 606, "expiry", "backend"), std::nullopt);
+  EXPECT_EQ(Days(sites, 606, "warning", "backend"), std::nullopt);
+}
+
 TEST(Certificates, AShortLivedCertificateIsOverdueInItsLastQuarter) {
   const std::pair<double, double> margin_by_lifetime[] = {{0.5, 0.125}, {6, 1.5}, {44, 11}, {90, 21}, {365, 21}};
   for (auto [lifetime, margin] : margin_by_lifetime) {
