@@ -112,11 +112,10 @@ class PathEye : public Collector {
   const SiteAddresses sites_;
   const NetworkPolicy network_;
   const PollSchedule schedule_{resolver_};
-  std::shared_ptr<SharedEndpoint> endpoint_;  // The one that sets the poll rate. May be null.
-  bool edns_ = true;                          // See QueryAddresses().
-  bool maybe_slow_ = false;                   // The last response was late, or the last query timed out.
-  bool had_foreign_addresses_ = false;
-  std::set<std::string> proven_private_addresses_;                  // Foreign ones that have served the exporter.
+  std::shared_ptr<SharedEndpoint> endpoint_;        // The one that sets the poll rate. May be null.
+  bool edns_ = true;                                // See QueryAddresses().
+  bool maybe_slow_ = false;                         // The last response was late, or the last query timed out.
+  std::set<std::string> proven_private_addresses_;  // Foreign ones that have served the exporter.
   std::map<std::string, std::vector<std::string>> last_addresses_;  // Of the sites that are configured by name.
 };
 

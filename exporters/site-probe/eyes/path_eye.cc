@@ -164,18 +164,18 @@ std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, Instan
   return worst;
 }
 
+// Also posts a look without any address, so that the verdict forgets those that are gone.
 void PathEye::CheckForeignAddresses(const PathLook& look, const Deadline& deadline) {
   ForeignAddressLook foreign{resolver_, look.destination, {}};
   const Instant begin = Clock::now();
+  const bool sends_clients_to_site = has_clients_ && look.destination != kForeignAddress;
   for (auto& address : look.dns.addresses) {
-    if (!SiteAt(address, sites_).empty() || foreign.results.size() >= kMaxForeignAddresses) continue;
+    const bool is_beside_site = sends_clients_to_site && SiteAt(address, sites_).empty();
+    if (!is_beside_site || foreign.results.size() >= kMaxForeignAddresses) continue;
     auto response = deadline.Left() < check_.timeout ? std::nullopt : RequestAt(address, true, deadline);
     foreign.results[address] = response ? std::optional(std::move(response->result)) : std::nullopt;
   }
-  // One empty look reports to the verdict that they are gone.
-  const bool had_any = std::exchange(had_foreign_addresses_, !foreign.results.empty());
-  if (had_any || had_foreign_addresses_)
-    board_->Post({{"foreign " + resolver_, begin, Clock::now()}, std::move(foreign)});
+  board_->Post({{"foreign " + resolver_, begin, Clock::now()}, std::move(foreign)});
 }
 
 Instant PathEye::NextPoll(const DnsResult& dns, Instant begin) const {
@@ -201,7 +201,6 @@ Next PathEye::Look(const Deadline& deadline) {
     next.status = absl::DeadlineExceededError(look.dns.detail);
   board_->Post({{eye, begin, Clock::now()}, look});
   // These come last, so that they cannot delay the result for the site.
-  if (has_clients_ && look.destination != kForeignAddress && look.dns.conclusive())
-    CheckForeignAddresses(look, deadline);
+  if (look.dns.conclusive()) CheckForeignAddresses(look, deadline);
   return next;
 }

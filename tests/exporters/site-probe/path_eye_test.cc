@@ -122,6 +122,16 @@ TEST(PathEye, ChecksAForeignAddressThatIsReturnedWithASite) {
   EXPECT_TRUE(tracker.Broken().empty());
 }
 
+// A reload replaces the eye, so it cannot know whether the verdict still has such an address.
+TEST(PathEye, ReportsThatNoForeignAddressIsReturnedWithASite) {
+  for (const std::string site_address : {"127.0.0.1", "127.0.0.2"}) {
+    ForeignAddressLook foreign;
+    Followed({kHere}, "200 OK", {{"home", {site_address}}}, "127.0.0.0/8", nullptr, &foreign);
+    EXPECT_EQ(foreign.resolver, "office") << site_address;
+    EXPECT_TRUE(foreign.results.empty()) << site_address;
+  }
+}
+
 // IPv6-only networks reach the site through such an address.
 TEST(PathEye, RecognizesASiteByItsDns64Address) {
   const std::string made("\x00\x64\xff\x9b\0\0\0\0\0\0\0\0\x7f\0\0\x01", 16);
