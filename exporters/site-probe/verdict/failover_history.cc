@@ -21,6 +21,12 @@ std::optional<std::string> Winner(const std::map<std::string, int>& votes) {
 
 }  // namespace
 
+void FailoverHistory::KeepResolvers(const std::vector<ResolverOptions>& resolvers) {
+  if (!last_) return;
+  std::erase_if(last_->followed,
+                [&](auto& item) { return std::ranges::count(resolvers, item.first, &ResolverOptions::name) == 0; });
+}
+
 void FailoverHistory::ObserveRecordChange(const RecordChange& change, Instant at, const SiteList& sites,
                                           const Routing& routing, const Now& now) {
   last_ = FailoverPhases{change.from, change.to, now.Unix(at)};

@@ -26,6 +26,7 @@ class ResolverTracker {
   // The destination of the last conclusive response alone, even if the resolver alternates.
   const std::string& last_returned() const { return last_returned_; }
   const std::string& last_destination() const { return destination_; }
+  bool has_changed() const { return changed_unix_seconds_.has_value(); }
   // How long both resolvers have certainly had their present destinations at the same time.
   Duration Overlap(const ResolverTracker& other) const;
   // How long it has returned no address, for whatever reason.

@@ -50,6 +50,7 @@ void Sites::Configure(SitesOptions options) {
   clients_.Configure(options_);
   routing_.Configure(options_);
   name_servers_.Configure(options_);
+  failovers_.KeepResolvers(options_.resolvers);
   provider_.Configure(options_);
   ++targets_revision_;
 }
@@ -119,7 +120,8 @@ void Sites::Evaluate(const Look& times, const PathLook& look, bool network_worke
     provider_.ObserveRecordChange(change->from, change->to, IsPreferred(sites_, change->to, change->from), times.end);
     failovers_.ObserveRecordChange(*change, times.end, sites_, routing_, now);
   }
-  if (resolver->role() == ResolverRole::kClients)
+  // The first response of a resolver does not show when it followed the record.
+  if (resolver->role() == ResolverRole::kClients && resolver->has_changed())
     failovers_.ObserveDestination(look.resolver, look.destination, now.Unix(times.end));
 
   const Attempt attempt{reachability_.Observe(look, {network_worked, ServedByProxy()}), times.begin, times.end};
@@ -220,6 +222,7 @@ JsonObject Sites::SaveDetails(const Now&) const {
 
 void Sites::RestoreDetails(JsonView file, const Now&) {
   failovers_.Restore(file["phases"]);
+  failovers_.KeepResolvers(options_.resolvers);
   name_servers_.Restore(file["lagging_name_servers"]);
   name_servers_.Configure(options_);
   reachability_.Restore(file);

@@ -68,6 +68,8 @@ class ClientAvailability {
 // Follows clients from one site to another: which site is active, and how the last change of the record went.
 class FailoverHistory {
  public:
+  void KeepResolvers(const std::vector<ResolverOptions>& resolvers);
+
   // Starts a new timeline.
   void ObserveRecordChange(const RecordChange& change, Instant at, const SiteList& sites, const Routing& routing,
                            const Now& now);

@@ -249,6 +249,17 @@ TEST_F(Failover, ItsPhasesSurviveARestart) {
   EXPECT_EQ(phases(), before);
 }
 
+TEST_F(Failover, DatesOnlyTheResolversThatWereSeenToFollow) {
+  RunUntil(200);
+  SitesOptions renamed = TwoSites();
+  renamed.resolvers.back().name = "d";
+  sites_.Configure(renamed);
+  Step(sites_, Path(200, "d", "cloud"));
+  EXPECT_NE(Value("site_failover_propagation_seconds{resolver=\"b\"}"), "");
+  EXPECT_EQ(Value("site_failover_propagation_seconds{resolver=\"c\"}"), "");
+  EXPECT_EQ(Value("site_failover_propagation_seconds{resolver=\"d\"}"), "");
+}
+
 // Clients lost nothing when the record returned, so nothing was restored either.
 TEST_F(Failover, DoesNotIncludeALaterOutage) {
   RunUntil(400);
