@@ -1,5 +1,6 @@
 // The deadlines that the manual promises, on the simulated clock. tests/README.md lists them.
 #include <gtest/gtest.h>
+#include <random>
 
 #include "tests/exporters/site-probe/replay.h"
 
@@ -25,6 +26,21 @@ TEST(Deadlines, ATimeoutWaitsTenSecondsAtMostForTheAnchors) {
   };
   EXPECT_EQ(reason_at(11.9), Reason::kPassed);
   EXPECT_EQ(reason_at(12.1), Reason::kNoAnswer);
+}
+
+// SiteCheckFailsOften fires once the share has been above its threshold for two more minutes.
+TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinThreeMinutes) {
+  const SitesOptions options = TwoSites();
+  for (unsigned seed = 0; seed < 20; ++seed) {
+    std::mt19937 random(seed);
+    Sites sites(options);
+    for (double at = seed % 2 == 0 ? 0 : -300; at < 360; at += 5) {
+      const bool fails = at >= 0 && random() % 2 == 0;
+      Step(sites, Check(at, "home", "backend", fails ? Reason::kStatus : Reason::kPassed));
+      if (at < 180) continue;
+      ASSERT_TRUE(sites.SnapshotOfCheck("home", "backend", At(at + 1)).fails_often()) << seed << " at " << at;
+    }
+  }
 }
 
 }  // namespace deadlines_test
