@@ -24,11 +24,6 @@ const std::vector<std::vector<std::string>> kExporterSigns = {
      R"(backup_deadline_timestamp_seconds{backup!=""})", R"(backup_drill_age_objective_seconds{drill!=""})",
      R"(backup_drill_restore_seconds{drill!=""})"}};
 
-std::string ValueOf(const Labels& labels, const std::string& name) {
-  const auto found = labels.find(name);
-  return found == labels.end() ? "" : found->second;
-}
-
 // Returns a quoted regular expression that matches exactly these values.
 std::string AnyOf(const std::set<std::string>& values) {
   std::vector<std::string> patterns;
@@ -77,21 +72,21 @@ std::string OwnTargets::Matchers() const {
 }
 
 bool OwnTargets::IsOwnAlert(const Labels& labels) const {
-  const std::string name = ValueOf(labels, "alertname");
+  const std::string name = LabelOf(labels, "alertname");
   if (Runbook(name).empty()) return false;  // Alerts of earlier versions keep their runbooks.
   if (!labels.contains("job") || jobs_.empty() || MayNameAnyJob(name)) return HasSuiteLabels(name, labels);
   if (!jobs_.contains(labels.at("job"))) return false;
   // A user's own rule on the suite's series names an exporter too, so the target decides only if the labels do not.
   if (labels.contains("severity")) return HasSuiteLabels(name, labels);
   if (labels.contains("component") && !FitsComponent(name, labels.at("component"))) return false;
-  return instances_.contains(ValueOf(labels, "instance"));
+  return instances_.contains(LabelOf(labels, "instance"));
 }
 
 bool HasSuiteLabels(const std::string& name, const Labels& labels) {
   const std::set<std::string> priorities = {"P0", "P1", "P2", "P3", "none"};
   const std::set<std::string> severities = {"critical", "warning", "info", "none"};
-  return priorities.contains(ValueOf(labels, "priority")) && severities.contains(ValueOf(labels, "severity")) &&
-         FitsComponent(name, ValueOf(labels, "component"));
+  return priorities.contains(LabelOf(labels, "priority")) && severities.contains(LabelOf(labels, "severity")) &&
+         FitsComponent(name, LabelOf(labels, "component"));
 }
 
 std::vector<std::string> SuiteAlertsMatching(const std::string& pattern) {

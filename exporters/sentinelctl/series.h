@@ -11,15 +11,18 @@ namespace sentinelctl {
 
 using Labels = std::map<std::string, std::string>;
 
+// Returns "" for an absent label, as PromQL does.
+inline std::string LabelOf(const Labels& labels, const std::string& name) {
+  const auto found = labels.find(name);
+  return found == labels.end() ? "" : found->second;
+}
+
 // A time series with at least one sample.
 struct Series {
   Labels labels;
   std::vector<std::pair<double, double>> values;  // Unix time and value, oldest first.
 
-  std::string Label(const std::string& name) const {
-    const auto found = labels.find(name);
-    return found == labels.end() ? "" : found->second;
-  }
+  std::string Label(const std::string& name) const { return LabelOf(labels, name); }
   double last() const { return values.back().second; }
   double last_time() const { return values.back().first; }
 };

@@ -14,10 +14,10 @@ double StepFor(double range_seconds) { return std::max(5.0, std::ceil(range_seco
 
 // Appends one alert for each period in which `series` fired.
 void AddFiringPeriods(const Series& series, double step, std::vector<Alert>& alerts) {
-  Alert alert{series.Label("alertname"), series.Label("priority"), "", 0, 0, false, "", series.labels};
-  for (const char* label :
-       {"scope", "pg_cluster", "master_name", "pihole", "target_site", "backup", "drill", "member", "node"})
-    if (alert.subject.empty()) alert.subject = series.Label(label);
+  Alert alert{.name = series.Label("alertname"),
+              .priority = series.Label("priority"),
+              .subject = SubjectIn(series.labels),
+              .labels = series.labels};
   alert.begin = alert.end = series.values.front().first;
   for (auto& [time, value] : series.values) {
     if (time - alert.end > kRestartGapSeconds) {
@@ -72,6 +72,13 @@ std::optional<double> ValueOfAlert(const Prometheus& prometheus, const Rule& rul
 
 }  // namespace
 
+std::string SubjectIn(const Labels& labels) {
+  for (const char* name :
+       {"scope", "pg_cluster", "master_name", "pihole", "target_site", "backup", "drill", "member", "node"})
+    if (std::string subject = LabelOf(labels, name); !subject.empty()) return subject;
+  return "";
+}
+
 absl::StatusOr<std::vector<Alert>> AlertsBetween(const Prometheus& prometheus, double from, double to, double now,
                                                  const std::string& matchers) {
   const std::string query = "ALERTS{alertstate=\"firing\"," + matchers + "}";
@@ -100,9 +107,9 @@ void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts) {
     const auto rule = std::find_if(rules->begin(), rules->end(), is_its_rule);
     if (rule == rules->end()) continue;
     const QueryAt query = [&](const std::string& text) {
-      return prometheus.RuleQueryAt(alert.begin, text).value_or(std::vector<Series>());
+      return prometheus.At(alert.begin, text).value_or(std::vector<Series>());
     };
-    alert.summary = ExpandSummary(rule->summary, alert.labels, ValueOfAlert(prometheus, *rule, alert), query);
+    alert.summary = SummaryOf(alert, rule->summary, ValueOfAlert(prometheus, *rule, alert), query);
   }
 }
 

@@ -7,7 +7,7 @@
 
 #include "exporters/sentinelctl/prometheus.h"
 
-// Reconstructs the alerts that fired, with the summaries that their notifications had.
+// Reconstructs the alerts that fired, each with a summary.
 
 namespace sentinelctl {
 
@@ -23,6 +23,9 @@ struct Alert {
   Labels labels = {};
 };
 
+// Returns the cluster, site or other thing that an alert or a series concerns, or "" if it names none.
+std::string SubjectIn(const Labels& labels);
+
 // Returns the suite's alerts that began to fire between `from` and `to`. Their ends are followed up to `now`.
 // `matchers` select among the ALERTS series.
 absl::StatusOr<std::vector<Alert>> AlertsBetween(const Prometheus& prometheus, double from, double to, double now,
@@ -37,8 +40,7 @@ void MergeDuplicateAlerts(std::vector<Alert>& alerts);
 // Runs a query at the time when the alert began to fire.
 using QueryAt = std::function<std::vector<Series>(const std::string&)>;
 
-// Expands the template of a summary. Constructs that the suite's rules do not use are left out.
-std::string ExpandSummary(std::string_view summary, const Labels& labels, std::optional<double> value,
-                          const QueryAt& query = {});
+// Words an alert, given the template of its rule's summary and its value. Returns "" if that yields no text.
+std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query);
 
 }  // namespace sentinelctl

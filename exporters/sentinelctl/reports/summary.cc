@@ -1,190 +1,212 @@
-// Interprets the subset of Prometheus' template language that the suite's alert summaries use.
+// Words an alert for a report. Prometheus does not store the text of a notification, so the report takes the plain
+// beginning of the rule's summary, and adds the alert's labels and the series that explain it.
 #include <algorithm>
-#include <utility>
+#include <cmath>
+#include <set>
 
 #include "absl/strings/str_format.h"
 
-#include "common/text/json_writer.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
+#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/reports/alerts.h"
 
 namespace sentinelctl {
 namespace {
 
-constexpr int kMaxTemplateDepth = 20;
-constexpr int kMaxRangeItems = 100;  // For all queries of one summary together.
+constexpr std::size_t kMaxFindings = 20;
 
-struct Template {
-  std::string_view rest;
-  const Labels& labels;
-  std::optional<double> value;
-  const QueryAt& query;
-  int& items_left;  // Of kMaxRangeItems.
-  int depth = 0;
-  const Series* item = nullptr;  // Within `range`: the current series.
-  std::size_t index = 0;         // Its position.
-  std::string dot = {};          // Within `with`: the value of ".".
+// For the summaries that have no plain beginning, or that say how long the fault had lasted when the alert began, which
+// misleads in a later report. Each text follows the alert's subject, and applies to all names with this ending.
+constexpr std::pair<std::string_view, std::string_view> kPlainSummaries[] = {
+    {"BackupCopiesLate", "backups missing or different in {{$labels.place}}: {{$value}}"},
+    {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them"},
+    {"BackupDrillOverdue", "a successful drill is overdue"},
+    {"BackupMissed", "the backup is overdue"},
+    {"BackupNeverSucceeded", "no valid backup yet, the first is overdue"},
+    {"BackupPlaceUnreadable", "cannot read {{$labels.place}}"},
+    {"BackupWalGap", "segments missing from the WAL archive: {{$value}}"},
+    {"NobodyLooking", "the state of the service is unknown"},
+    {"PiholeApiDead", "DNS is up, but its API fails"},
+    {"PiholeBlockingOff", "blocking is off"},
+    {"PiholeConfigDrift", "its {{$labels.settings}} differed from another Pi-hole's"},
+    {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
+    {"PiholesDown", "Pi-holes do not resolve names"},
+    {"PostgresArchiverFailing", "no WAL is archived"},
+    {"PostgresClientsBlocked", "clients wait or fail"},
+    {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
+    {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
+    {"PostgresDetailsHidden", "a member responds, but the exporter cannot read its statistics or open a new session"},
+    {"PostgresFailover", "the leader changed, or crashed repeatedly"},
+    {"PostgresFailoverPaused", "Patroni is paused"},
+    {"PostgresNoFailoverCandidate", "no standby can be promoted"},
+    {"PostgresNoLeader", "no writable member"},
+    {"PostgresOldTransaction", "a transaction is open for too long"},
+    {"PostgresReadRouteDown", "the read port does not lead to a standby"},
+    {"PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader"},
+    {"PostgresSlotRetention", "slot {{$labels.slot}} holds back WAL, or is lost"},
+    {"PostgresSplitBrain", "two members accepted writes at the same time"},
+    {"PostgresStandbyMissing", "missing members: {{$value}}"},
+    {"PostgresTargetSilent", "{{$labels.target}}: no exporter can check {{$labels.collector}}"},
+    {"PostgresTimelineWentBack", "an older timeline became the leader again"},
+    {"PostgresWriteRouteDown", "clients cannot reach the leader"},
+    {"PostgresWriteRouteReadOnly", "the write port leads to a read-only member"},
+    {"RedisCanaryFailing", "the master looks healthy, but test writes fail"},
+    {"RedisClientsNearLimit", "{{$value | humanizePercentage}} of the allowed clients are connected"},
+    {"RedisFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
+    {"RedisFailoverAborted", "the Sentinels aborted a failover"},
+    {"RedisFailoverNotPossible", "the Sentinels cannot fail over"},
+    {"RedisGhostSentinel", "Sentinels that are gone, but still listed: {{$value}}"},
+    {"RedisNoMaster", "no writable master, or new clients fail"},
+    {"RedisReplicaListWrong", "{{$labels.kind}} replicas: {{$value}}"},
+    {"RedisReplicaMissing", "missing replicas: {{$value}}"},
+    {"RedisSentinelMissing", "missing Sentinels: {{$value}}"},
+    {"RedisSplitBrain", "two masters accepted writes at the same time"},
+    {"RedisWriteRouteDown", "clients cannot reach the master"},
+    {"RedisWritesLost", "lost writes: at least {{$value}}"},
+    {"ReloadFailed", "{{$labels.instance}}: the exporter rejected its configuration, has errors or drops samples"},
+    {"ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired"},
+    {"SiteCertificateExpiring", "a certificate expires soon, or has expired"},
+    {"SiteCheckDown", "{{$labels.check}} fails"},
+    {"SiteCheckFailsOften", "at least {{$value | humanizePercentage}} of the attempts of {{$labels.check}} fail"},
+    {"SiteCheckUnknown", "the result of check {{$labels.check}} is unknown"},
+    {"SiteDependencyDown", "{{$labels.check}} fails"},
+    {"SiteDown", "the site is down"},
+    {"SiteMetricsStale", "{{$labels.site}}: no metrics arrive"},
+    {"SiteResolverDown", "this resolver is down, and others serve their clients"},
+    {"SiteUnreachable", "No client reaches the public service"},
+    {"SitesDisagreeOnLeader", "{{$value}} {{$labels.service}} leaders accept writes"},
+    {"SitesDown", "No site serves the public name"},
+    {"Weakened", "would no longer survive a single failure"}};
 
-  // Expands up to the end of the block, and returns the action that ended it: "end", "else", or "" at the end of the
-  // text.
-  std::string_view Read(bool shown, std::string& out) {
-    while (!rest.empty()) {
-      const std::size_t begin = rest.find("{{");
-      const std::size_t end = rest.find("}}", std::min(begin, rest.size()));
-      if (shown) out += rest.substr(0, begin);
-      if (end == rest.npos) break;
-      const std::string_view action = Trim(rest.substr(begin + 2, end - begin - 2), " -");
-      rest.remove_prefix(end + 2);
-      if (action == "end" || action.starts_with("else")) return action;
-      if (action.starts_with("if ") || action.starts_with("with ") || action.starts_with("range "))
-        ReadBlock(action, shown, out);
-      else if (shown)
-        AddValue(action, out);
-    }
-    rest = {};
-    return "";
+// Series that explain an alert, with a text for each sample. They are read if the rule's summary names their metric.
+constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
+    {"ha_cause_info{}", "{{$labels.is}}"},
+    {"backup_last_run_exit_code{} > 0", "exit status {{$value}}"},
+    {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}"},
+    {"backup_place_state{} == 1", "{{$labels.state}}"},
+    {"global:working_leader:fresh{}", "{{$labels.holder}} accepts writes"},
+    {"pihole:not_resolving{}", "does not resolve names"},
+    {"pihole:route_down{}", "no name resolves at {{$labels.route}}, which clients use"},
+    {"pihole_api_state{} == 1", "{{$labels.state}}"},
+    {"pihole_state{} == 1", "{{$labels.state}}"},
+    {"postgres:loss_if_promoted_seconds{}", "promoting {{$labels.member}} loses about {{$value | humanizeDuration}}"},
+    {"postgres:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
+    {"postgres:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
+    {"postgres_ha_etcd_alarms{} > 0", "etcd has raised an alarm"},
+    {"postgres_ha_lock_blocker_pid{} > 0",
+     "pid {{$value}} of {{$labels.application}}, {{$labels.state}}, holds a lock"},
+    {"redis:failover_blocked:fresh{}", "{{$labels.reason}}"},
+    {"redis:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
+    {"redis:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
+    {"site:active:fresh{}", "users are sent there"},
+    {"site:paging_check_unknown{}", "{{$labels.check}}: {{$labels.is}}"},
+    {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}"},
+    {"site_check_cause_info{}", "{{$labels.check}}: {{$labels.is}}"}};
+
+// The labels that narrow down an alert's subject, or select among the sentences of its summary.
+constexpr const char* kDetailLabels[] = {"member",    "node", "sentinel", "target_site", "dependency", "path",
+                                         "reference", "kind", "reason",   "from",        "to"};
+
+std::string ValueText(double value, std::string_view action) {
+  if (action.ends_with("humanizeDuration")) return RoundedInWords(value);
+  if (action.ends_with("humanizePercentage")) return absl::StrFormat("%.4g%%", 100 * value);
+  if (action.ends_with("humanize1024")) {
+    std::string size = BytesInWords(value);
+    size.pop_back();  // The summary supplies the "B".
+    return size;
   }
+  return value == std::round(value) ? absl::StrFormat("%.15g", value) : absl::StrFormat("%.4g", value);
+}
 
-  // Skips unsupported actions. Also skips how long the condition had lasted, which is misleading in a later report.
-  void AddValue(std::string_view action, std::string& out) {
-    bool skips =
-        !action.starts_with('$') && !(action == "." ? !dot.empty() : action.starts_with('.') && item != nullptr);
-    if (action.ends_with("humanizeDuration") &&
-        (rest.empty() || rest.starts_with("{{") || rest.starts_with(" of the last")))
-      for (std::string_view before : {" for at least ", " for ", " by "}) {
-        if (skips || !out.ends_with(before)) continue;
-        out.resize(out.size() - before.size());
-        skips = true;
-      }
-    if (skips)
-      rest.remove_prefix(std::min(rest.find("{{"), rest.size()));
-    else
-      out += ValueOf(action);
+// Replaces {{$labels.NAME}} and {{$value}}, and ends at any other action. Adds the labels that it used to `shown`.
+std::string Filled(std::string_view form, const Labels& labels, std::optional<double> value, LabelNames& shown) {
+  constexpr std::string_view kLabel = "$labels.";
+  std::string text;
+  while (true) {
+    const std::size_t begin = form.find("{{");
+    const std::size_t end = form.find("}}", begin);
+    text += form.substr(0, begin);
+    if (end == form.npos) return text;
+    const std::string_view action = Trim(form.substr(begin + 2, end - begin - 2), " -");
+    form.remove_prefix(end + 2);
+    if (action.starts_with(kLabel)) {
+      const std::string name(action.substr(kLabel.size(), action.find_first_of(" |") - kLabel.size()));
+      text += LabelOf(labels, name);
+      shown.insert(name);
+    } else if (action.starts_with("$value")) {
+      text += value ? ValueText(*value, action) : "...";
+    } else {
+      return text;
+    }
   }
+}
 
-  void ReadBlock(std::string_view action, bool shown, std::string& out) {
-    if (++depth > kMaxTemplateDepth) rest = {};  // No real summary is nested so deeply.
-    if (const auto found = shown && action.starts_with("range ") ? RunQuery(action) : std::vector<Series>();
-        !found.empty()) {
-      const std::string_view body = rest;
-      for (std::size_t i = 0; i < found.size() && items_left > 0; ++i) {
-        Template each{body, labels, value, query, items_left, depth, &found[i], i};
-        each.Read(true, out);
-        rest = each.rest;
-        --items_left;
-      }
-      --depth;
-      return;
-    }
-    if (action.starts_with("with .Labels.")) {
-      const std::string outer = std::exchange(dot, ValueOf(action.substr(5)));
-      Read(shown && !dot.empty(), out);
-      dot = outer;
-      --depth;
-      return;
-    }
-    // The first branch whose condition holds is shown. After one that cannot be evaluated, none is.
-    bool undecided = shown;
-    do {
-      if (action.starts_with("else ")) action.remove_prefix(5);
-      const std::optional<bool> holds = action.starts_with("if ") ? Holds(action.substr(3))
-                                        : action == "else"        ? std::optional(true)
-                                                                  : std::nullopt;
-      action = Read(undecided && holds == true, out);
-      undecided = undecided && holds == false;
-    } while (action.starts_with("else"));
-    --depth;
-  }
+// Exporters report this site if the configuration has none, or a check belongs to none.
+bool IsUnnamedSite(const std::string& site) { return site == "local" || site == "none"; }
 
-  // Runs the query of an action such as:
-  //   range $i, $one := printf "up{job=%q}" $labels.job | query | sortByLabel "instance"
-  std::vector<Series> RunQuery(std::string_view action) const {
-    const std::size_t begin = action.find('"');
-    const std::size_t end = action.find('"', begin + 1);
-    const std::size_t piped = action.find("| query", end);
-    const bool direct = action.substr(0, begin).ends_with("query ");
-    if (!query || items_left <= 0 || end == action.npos || (!direct && piped == action.npos)) return {};
-    std::string_view words = direct ? "" : action.substr(end + 1, piped - end - 1);
-    std::string text;
-    for (std::string_view format = action.substr(begin + 1, end - begin - 1); !format.empty();
-         format.remove_prefix(1)) {
-      if (format.front() != '%') {
-        text += format.front();
-        continue;
-      }
-      format.remove_prefix(1);
-      while (words.starts_with(' ')) words.remove_prefix(1);
-      const std::string_view word = words.substr(0, words.find(' '));
-      words.remove_prefix(word.size());
-      if (word.empty() || (!format.starts_with('q') && !format.starts_with('s'))) return {};
-      text += format.front() == 'q' ? JsonQuote(ValueOf(word)) : ValueOf(word);
-    }
-    std::vector<Series> found = query(text);
-    constexpr std::string_view kSort = "sortByLabel \"";
-    if (const std::size_t sort = action.find(kSort); sort != action.npos) {
-      const std::string by(action.substr(sort + kSort.size(), action.size() - sort - kSort.size() - 1));
-      std::stable_sort(found.begin(), found.end(), [&](auto& a, auto& b) { return a.Label(by) < b.Label(by); });
-    }
-    return found;
+std::string Headline(const Alert& alert, std::string_view summary, std::optional<double> value) {
+  const auto applies = [&](const auto& row) { return alert.name.ends_with(row.first); };
+  const auto plain = std::find_if(std::begin(kPlainSummaries), std::end(kPlainSummaries), applies);
+  LabelNames shown;
+  std::string text;
+  if (plain == std::end(kPlainSummaries)) {
+    text = Trim(Filled(summary, alert.labels, value, shown));
+  } else {
+    const bool has_subject = !alert.subject.empty() && !IsUnnamedSite(alert.subject);
+    text = (has_subject ? alert.subject + ": " : "") + Filled(plain->second, alert.labels, value, shown);
   }
+  if (text.empty()) return "";
+  std::vector<std::string> details;
+  for (const char* name : kDetailLabels) {
+    const std::string detail = LabelOf(alert.labels, name);
+    const bool is_new = !shown.contains(name) && detail != alert.subject;
+    if (is_new && !detail.empty() && !IsUnnamedSite(detail)) details.push_back(name + ("=" + detail));
+  }
+  return details.empty() ? text : text + " (" + Join(details, ", ") + ")";
+}
 
-  // Returns nothing if the condition needs more than the labels and the value.
-  std::optional<bool> Holds(std::string_view condition) const {
-    if (condition == "$i") return index > 0;
-    if (condition == "lt $value 0.0") return value ? std::optional(*value < 0) : std::nullopt;
-    const bool differs = condition.starts_with("ne ");
-    if (!differs && !condition.starts_with("eq "))
-      return condition.starts_with("$labels.") ? std::optional(!ValueOf(condition).empty()) : std::nullopt;
-    condition.remove_prefix(3);
-    const std::size_t space = condition.find(' ');
-    if (space == condition.npos || !(condition.starts_with('$') || item != nullptr)) return std::nullopt;
-    std::string_view to = condition.substr(space + 1);
-    if (to.size() > 1 && to.front() == '"') to = to.substr(1, to.size() - 2);
-    if (to.ends_with(".0")) to.remove_suffix(2);
-    return (ValueOf(condition.substr(0, space)) == to) != differs;
-  }
+// The series has the alert's subject, and agrees with it in the other labels, such as those of the environment.
+bool Explains(const Series& series, const Alert& alert) {
+  const std::string service = series.Label("service");
+  const bool same_service = service.empty() || service == LabelOf(alert.labels, "service") ||
+                            service.starts_with(LabelOf(alert.labels, "component"));
+  const std::string subject = SubjectIn(series.labels);
+  const bool same_subject = alert.subject.empty() || IsUnnamedSite(alert.subject) || subject == alert.subject ||
+                            series.Label("who") == alert.subject;
+  const auto agrees = [&](const auto& label) {
+    const auto& [name, value] = label;
+    const bool has_other_meaning = name == "__name__" || name == "site" || name == "service" || name == "scope";
+    return has_other_meaning || !alert.labels.contains(name) || alert.labels.at(name) == value;
+  };
+  return same_service && same_subject && std::all_of(series.labels.begin(), series.labels.end(), agrees);
+}
 
-  std::string ValueOf(std::string_view action) const {
-    if (action.starts_with("$labels.")) {
-      const auto found = labels.find(std::string(action.substr(8)));
-      return found == labels.end() ? "" : found->second;
+std::vector<std::string> Findings(const Alert& alert, std::string_view summary, const QueryAt& query) {
+  std::vector<std::string> findings;
+  for (const auto& [selector, form] : kFindings) {
+    if (summary.find(selector.substr(0, selector.find('{'))) == summary.npos) continue;
+    std::set<std::string> texts;  // Several exporters report the same.
+    for (const Series& series : query(std::string(selector))) {
+      if (!Explains(series, alert)) continue;
+      const std::string about = series.Label("who").empty() ? SubjectIn(series.labels) : series.Label("who");
+      const bool is_named = !about.empty() && about != alert.subject;
+      LabelNames shown;
+      texts.insert((is_named ? about + ": " : "") + Filled(form, series.labels, series.last(), shown));
     }
-    if (action == ".") return dot;
-    if (const std::size_t label = action.find(".Labels."); label != action.npos)
-      return item == nullptr ? "" : item->Label(std::string(action.substr(label + 8)));
-    const bool of_item = item != nullptr && action.starts_with(".Value");
-    if (!of_item && !action.starts_with("$value")) return "";
-    if (!of_item && !value) return "...";
-    const double figure = of_item ? item->last() : *value;
-    const std::string_view as = action.substr(std::min(action.size(), action.find('|')));
-    if (as.ends_with("humanizeDuration")) return RoundedInWords(figure);
-    if (as.ends_with("humanizePercentage")) return absl::StrFormat("%.4g%%", 100 * figure);
-    if (as.ends_with("humanize1024")) {
-      std::string size = BytesInWords(figure);
-      size.pop_back();  // The template supplies the "B".
-      return size;
-    }
-    return absl::StrFormat("%.4g", figure);
+    findings.insert(findings.end(), texts.begin(), texts.end());
   }
-};
+  findings.resize(std::min(findings.size(), kMaxFindings));
+  return findings;
+}
 
 }  // namespace
 
-std::string ExpandSummary(std::string_view summary, const Labels& labels, std::optional<double> value,
-                          const QueryAt& query) {
-  std::string text;
-  int items_left = kMaxRangeItems;
-  Template whole{summary, labels, value, query, items_left};
-  while (!whole.rest.empty()) whole.Read(true, text);  // A surplus "end" does not end the text.
-  // Remove the words that introduced something that was left out.
-  for (std::size_t before = 0; before != text.size();) {
-    before = text.size();
-    while (!text.empty() && std::string_view(" :,;").find(text.back()) != std::string_view::npos) text.pop_back();
-    for (std::string_view word : {" of", " at", " by", " for"})
-      if (text.ends_with(word)) text.resize(text.size() - word.size());
-  }
-  return text;
+std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query) {
+  const std::string headline = Headline(alert, summary, value);
+  if (headline.empty()) return "";
+  const std::vector<std::string> findings = Findings(alert, summary, query);
+  return findings.empty() ? headline : headline + "; at that time: " + Join(findings, "; ");
 }
 
 }  // namespace sentinelctl

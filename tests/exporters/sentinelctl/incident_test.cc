@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
-#include <random>
 
 namespace sentinelctl::incident_test {
 
@@ -144,46 +143,6 @@ TEST(Incident, IncludesAPageWithoutAnOutage) {
   EXPECT_THAT(text, HasSubstr("No service was down, and no data loss is known."));
 }
 
-TEST(Incident, ExpandsAlertSummaries) {
-  const std::map<std::string, std::string> of = {{"scope", "orders"}, {"target_site", "local"}};
-  EXPECT_EQ(ExpandSummary("{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}{{ range printf "
-                          "\"x\" | query }}; {{ .Labels.is }}{{ end }}",
-                          of, 65),
-            "orders: no writable member");
-  const std::string site =
-      "{{ $labels.scope }}: no standby{{ if ne $labels.target_site \"local\" }} on site {{ $labels.target_site }}{{ "
-      "end }} can take over";
-  EXPECT_EQ(ExpandSummary(site, of, {}), "orders: no standby can take over");
-  EXPECT_EQ(ExpandSummary(site, {{"scope", "orders"}, {"target_site", "cloud"}}, {}),
-            "orders: no standby on site cloud can take over");
-  const std::string many = "{{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing";
-  EXPECT_EQ(ExpandSummary(many, of, 1), "1 member is missing");
-  EXPECT_EQ(ExpandSummary(many, of, 2), "2 members are missing");
-  const std::string chain = "{{ if eq $value 0.0 }}zero{{ else if lt $value 0.0 }}less{{ else }}more{{ end }}";
-  EXPECT_EQ(ExpandSummary(chain, of, 0), "zero");
-  EXPECT_EQ(ExpandSummary(chain, of, -1), "less");
-  EXPECT_EQ(ExpandSummary(chain, of, 1), "more");
-  EXPECT_EQ(ExpandSummary("{{ $labels.scope }}: nobody wrote for {{ $value | humanizeDuration }}, too long", of, 65),
-            "orders: nobody wrote for 1 min 5 s, too long");
-  EXPECT_EQ(
-      ExpandSummary("{{ $labels.scope }}: pg2 took over at {{ (printf \"x\" | query).Format \"15:04\" }} UTC", of, 65),
-      "orders: pg2 took over");
-  const QueryAt query = [](const std::string& text) {
-    EXPECT_EQ(text, "new{scope=\"orders\"}");
-    return std::vector<Series>{Of("new", 2, {{"gone", "pg2"}}), Of("new", 1, {{"gone", "cloud"}, {"who", "x"}})};
-  };
-  EXPECT_EQ(ExpandSummary(
-                "It would not survive the loss of{{ range $i, $one := printf \"new{scope=%q}\" $labels.scope | query | "
-                "sortByLabel \"gone\" }}"
-                "{{ if $i }} or{{ end }} {{ $one.Labels.gone }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}!",
-                of, {}, query),
-            "It would not survive the loss of cloud (x) or pg2!");
-  EXPECT_EQ(ExpandSummary("{{ $labels.scope }} {{ end }}{{ if", of, 2), "orders");
-  std::string deep;
-  for (int i = 0; i < 100'000; ++i) deep += "{{ if x }}";
-  EXPECT_EQ(ExpandSummary(deep, of, 2), "");
-}
-
 TEST(Incident, UsesTheExporterWithTheLowestUpperBound) {
   auto all = Failover("a:1", 90);
   for (auto& series : Failover("b:1", 27.4)) all.push_back(series);
@@ -211,30 +170,6 @@ TEST(Incident, LeavesOutAnOlderFailover) {
   ASSERT_EQ(outages.size(), 2u);
   EXPECT_FALSE(outages[0].was_down);  // The earlier failover.
   EXPECT_THAT(MarkdownOf({{outages[1]}, {}}), Not(HasSubstr("pg2")));
-}
-
-TEST(Incident, BoundsTheExpansionOfAnyTemplate) {
-  const std::vector<std::string> parts = {
-      "{{ range query \"x\" }}",
-      "{{ range $i, $one := printf \"a%qb%\" $labels.scope | query | sortByLabel \"",
-      "{{ end }}",
-      "{{ else }}",
-      "{{ if $i }}",
-      "{{ if eq .Value 1.0 }}",
-      "{{ with .Labels.a }}",
-      "{{ . }}",
-      "{{ .Value | humanize1024 }}",
-      "{{",
-      "}}",
-      "\"",
-      " by "};
-  const std::vector<Series> found(9, Of("x", 1));
-  std::mt19937 random(5);
-  for (int run = 0; run < 300; ++run) {
-    std::string text;
-    for (int i = 0; i < 40; ++i) text += parts[random() % (run % 2 ? parts.size() : 3)];
-    EXPECT_LT(ExpandSummary(text, {{"scope", "orders"}}, 1, [&](auto&) { return found; }).size(), 100'000u);
-  }
 }
 
 // A switchover back to the old server followed soon after the failover.

@@ -11,6 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   (void)sentinelctl::ParseQueryResult(text);
   (void)sentinelctl::FindLogin(text, "localhost");
   const std::vector<sentinelctl::Series> found(3, {{{"scope", "orders"}}, {{1, 2}}});
-  (void)sentinelctl::ExpandSummary(text, {{"scope", "orders"}}, 1, [&](const std::string&) { return found; });
+  const sentinelctl::Alert alert{.name = "Any", .priority = "P1", .subject = "orders", .labels = found[0].labels};
+  (void)sentinelctl::SummaryOf(alert, text, 1, [&](const std::string&) { return found; });
   return 0;
 }

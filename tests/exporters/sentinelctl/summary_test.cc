@@ -1,0 +1,94 @@
+// How a report words an alert.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "common/text/strings.h"
+#include "exporters/sentinelctl/reports/alerts.h"
+#include "tests/support/files.h"
+
+namespace sentinelctl::summary_test {
+
+std::string Worded(const std::string& name, const Labels& labels, std::string_view summary,
+                   std::optional<double> value = {}, const std::vector<Series>& found = {}) {
+  const Alert alert{.name = name, .priority = "P1", .subject = SubjectIn(labels), .labels = labels};
+  return SummaryOf(alert, summary, value, [&](const std::string&) { return found; });
+}
+
+Series Cause(Labels labels) {
+  labels.insert({{"service", "postgres"}, {"scope", "orders"}, {"env", "prod"}, {"site", "home"}});
+  return {std::move(labels), {{0, 1}}};
+}
+
+TEST(Summary, HasTheLabelsAndTheValueUpToTheFirstOtherAction) {
+  const Labels of = {{"scope", "orders"}};
+  EXPECT_EQ(Worded("Any", of, "{{ $labels.scope }}: {{ $value | humanizeDuration }} late{{ if x }}!{{ end }}", 65),
+            "orders: 1 min 5 s late");
+  EXPECT_EQ(Worded("Any", of, "{{- $labels.scope | title -}} {{ $value | humanizePercentage }}", 0.5), "orders 50%");
+  EXPECT_EQ(Worded("Any", of, "pid {{$value}}", 1234567), "pid 1234567");
+  EXPECT_EQ(Worded("Any", of, "{{ $labels.scope }} {{ $labels."), "orders");
+  EXPECT_EQ(Worded("Any", of, "{{ with $labels.scope }}{{ . }}{{ end }}"), "") << "the report then shows the name";
+}
+
+TEST(Summary, ABranchingSummaryGivesWayToAPlainOneAndTheLabels) {
+  EXPECT_EQ(Worded("PostgresStandbyMissing", {{"pg_cluster", "orders"}, {"target_site", "cloud"}}, "{{ if }}", 2),
+            "orders: missing members: 2 (target_site=cloud)");
+  EXPECT_EQ(Worded("PostgresStandbyMissing", {{"pg_cluster", "orders"}, {"target_site", "local"}}, "{{ if }}", 1),
+            "orders: missing members: 1");
+}
+
+TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
+  const Labels of = {{"scope", "orders"}, {"component", "postgres"}, {"env", "prod"}, {"site", "all"}};
+  const std::vector<Series> causes = {Cause({{"who", "pg1"}, {"is", "its disk is full"}, {"instance", "a"}}),
+                                      Cause({{"who", "pg1"}, {"is", "its disk is full"}, {"instance", "b"}}),
+                                      Cause({{"is", "etcd is silent"}}),
+                                      Cause({{"is", "of staging"}, {"env", "staging"}}),
+                                      Cause({{"is", "of another cluster"}, {"scope", "billing"}}),
+                                      Cause({{"is", "of Redis"}, {"service", "redis"}})};
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ range query \"ha_cause_info\" }}", 65, causes),
+            "orders: no writable member; at that time: etcd is silent; pg1: its disk is full");
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "quotes no cause", 65, causes), "orders: no writable member");
+}
+
+TEST(Summary, ListsAtMostTwentyFindings) {
+  std::vector<Series> causes;
+  for (int i = 100; i < 200; ++i) causes.push_back(Cause({{"is", std::to_string(i)}}));
+  EXPECT_THAT(Worded("Any", {{"scope", "orders"}}, "ha_cause_info", {}, causes), testing::EndsWith("; 118; 119"));
+}
+
+// Whether the first action that is not a label or the value begins an addition to a complete clause.
+bool HasPlainBeginning(std::string summary) {
+  std::size_t cut = summary.find("{{");
+  while (cut != summary.npos && summary.at(summary.find_first_not_of(" {", cut)) == '$')
+    cut = summary.find("{{", cut + 2);
+  if (cut == summary.npos) return true;
+  std::size_t addition = cut;
+  while (summary.compare(addition, 2, "{{") == 0) addition = summary.find("}}", addition) + 2;
+  summary.erase(0, addition);
+  return cut > 0 && (summary.find_first_of(";,:") == 0 || summary.starts_with(" ("));
+}
+
+TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
+  int alerts = 0;
+  for (const auto& file : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/alerts")) {
+    if (file.path().extension() != ".yml") continue;
+    const std::string text = ReadText(file.path());
+    const std::vector<std::string_view> words = SplitWords(text);
+    const std::string rules = Join({words.begin(), words.end()}, " ");
+    for (std::size_t at = rules.find("- alert: "); at != rules.npos; at = rules.find("- alert: ", at + 1)) {
+      const auto between = [&](const std::string& before, const std::string& after) {
+        const std::size_t begin = rules.find(before, at) + before.size();
+        return std::string(Trim(rules.substr(begin, rules.find(after, begin) - begin), ">- \""));
+      };
+      const std::string name = between("alert: ", " ");
+      const bool has_row = !Worded(name, {}, "").empty();
+      EXPECT_TRUE(has_row || HasPlainBeginning(between(" summary: ", " description: ")))
+          << name << " needs a row in kPlainSummaries";
+      ++alerts;
+    }
+  }
+  EXPECT_GT(alerts, 100);
+}
+
+}  // namespace sentinelctl::summary_test
