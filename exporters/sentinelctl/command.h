@@ -8,7 +8,7 @@
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/series.h"
 
-// The options, output and exit statuses that the commands share.
+// The commands, and the options, output and exit statuses that they share.
 
 namespace sentinelctl {
 
@@ -52,10 +52,15 @@ Result Fail(const absl::Status& error);
 // `result`, or fails if the text could not be written.
 Result Print(std::string text, Result result);
 
-// The commands.
 Result RunStatus(const CommandLine& command);
 Result RunWhatIf(const CommandLine& command);
 Result RunIncident(const CommandLine& command);
 Result RunMonth(const CommandLine& command);
+
+// The drills have options and exit statuses of their own. The first argument is the name for the usage text.
+// Watches a drill of a failover, a restore or DNS, and scores it.
+int RunDrill(const std::string& called, const std::vector<std::string_view>& words);
+// Restores a backup into a scratch server. The process must have no other threads.
+int RunRestoreDrill(const std::string& program, const std::vector<std::string_view>& words);
 
 }  // namespace sentinelctl

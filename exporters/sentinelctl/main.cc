@@ -9,8 +9,6 @@
 #include <string_view>
 
 #include "exporters/sentinelctl/command.h"
-#include "exporters/sentinelctl/drill/drill.h"
-#include "exporters/sentinelctl/restore/restore_drill.h"
 
 namespace sentinelctl {
 namespace {

@@ -1,5 +1,3 @@
-#include "exporters/sentinelctl/drill/drill.h"
-
 #include <time.h>
 #include <unistd.h>
 

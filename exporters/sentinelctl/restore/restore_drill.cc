@@ -1,5 +1,13 @@
-#include "exporters/sentinelctl/restore/restore_drill.h"
-
+// sentinel-restore-drill restores a backup into a scratch server, counts what came back, and reports it. Its manual is
+// exporters/backup-status/DRILL.md.
+//
+// The drill treats a backup as untrusted. The programs that interpret one run in a sandbox, and receive it through
+// pipes or the scratch folder (workspace.h). Only the drill itself, the decryption command and the backup tools see the
+// backups, the network and the caller's environment.
+//
+//   from_dumps.cc        dump_folder -> dump_reader -> dump_stream -> sql_script -> dump_policy
+//   from_base_backup.cc  base_backup or backup_tools -> data_folder -> wal_feed -> timelines, integrity
+//   both                 server, session, census; supervisor enforces the timeout and cleans up
 #include <unistd.h>
 
 #include <cmath>
@@ -11,6 +19,7 @@
 #include "common/text/json_writer.h"
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
+#include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
