@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/system/descriptor.h"
+#include "exporters/sentinelctl/ownership.h"
 #include "exporters/sentinelctl/prometheus.h"
 
 namespace sentinelctl {

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <tuple>
 
+#include "exporters/sentinelctl/ownership.h"
+
 namespace sentinelctl {
 namespace {
 

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/reports/history.h"
+#include "exporters/sentinelctl/reports/outages.h"
 
 #include <algorithm>
 #include <cmath>

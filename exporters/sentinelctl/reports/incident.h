@@ -7,7 +7,7 @@
 
 #include "exporters/sentinelctl/reports/alerts.h"
 #include "exporters/sentinelctl/reports/document.h"
-#include "exporters/sentinelctl/reports/history.h"
+#include "exporters/sentinelctl/reports/outages.h"
 
 // Reconstructs an incident from what the exporters measured and Prometheus stored. The report names what is unknown.
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "exporters/sentinelctl/reports/document.h"
-#include "exporters/sentinelctl/reports/history.h"
+#include "exporters/sentinelctl/reports/outages.h"
 
 // The availability of each service in a period, with its outages and drills. Times are Unix seconds.
 
