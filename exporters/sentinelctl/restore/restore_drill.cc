@@ -23,7 +23,7 @@
 #include "exporters/sentinelctl/restore/census.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
-#include "exporters/sentinelctl/restore/supervisor.h"
+#include "exporters/sentinelctl/restore/workspace.h"
 
 namespace sentinelctl::restore {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/restore/sandbox.h"
+#include "exporters/sentinelctl/restore/workspace.h"
 
 #include <sys/mman.h>
 #include <unistd.h>

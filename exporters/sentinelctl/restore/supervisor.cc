@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/restore/supervisor.h"
+#include "exporters/sentinelctl/restore/workspace.h"
 
 #include <sys/prctl.h>
 #include <sys/wait.h>
