@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/restore/dump_folder.h"
+#include "exporters/sentinelctl/restore/dump_reader.h"
 
 #include <fnmatch.h>
 #include <sys/stat.h>

@@ -50,4 +50,9 @@ class DumpReader {
   int input_folders_ = 0;
 };
 
+// Returns the dumps of the newest backup below `folder` whose name matches `pattern`, preceded by the globals that
+// belong to it. Every newer file is either named in the output or, if it should have been a dump, causes an error.
+absl::StatusOr<std::vector<Dump>> NewestDumps(const std::string& folder, const std::string& pattern,
+                                              DumpReader& reader);
+
 }  // namespace sentinelctl::restore
