@@ -20,7 +20,7 @@
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
-#include "exporters/sentinelctl/restore/timelines.h"
+#include "exporters/sentinelctl/restore/wal.h"
 #include "exporters/sentinelctl/restore/workspace.h"
 
 namespace sentinelctl::restore {

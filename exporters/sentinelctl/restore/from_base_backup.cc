@@ -11,7 +11,7 @@
 #include "exporters/sentinelctl/restore/locales.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/restored.h"
-#include "exporters/sentinelctl/restore/wal_feed.h"
+#include "exporters/sentinelctl/restore/wal.h"
 
 namespace sentinelctl::restore {
 namespace {

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/restore/timelines.h"
+#include "exporters/sentinelctl/restore/wal.h"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "exporters/sentinelctl/restore/wal_feed.h"
+#include "exporters/sentinelctl/restore/wal.h"
 
 #include <unistd.h>
 

@@ -8,7 +8,7 @@
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
-#include "exporters/sentinelctl/restore/timelines.h"
+#include "exporters/sentinelctl/restore/wal.h"
 
 namespace sentinelctl::restore {
 namespace {
