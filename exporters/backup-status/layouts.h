@@ -4,7 +4,7 @@
 #include <string_view>
 
 // Where the tools for physical backups put their files. In a listing, one file stands for the whole backup. pgBackRest
-// lists its backups itself: see eyes/pgbackrest_data.h.
+// lists its backups itself: see eyes/pgbackrest_eye.h.
 
 struct Layout {
   enum Kind {

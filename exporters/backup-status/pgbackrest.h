@@ -22,7 +22,7 @@ struct PgbackrestBackup {
   std::uint64_t system_id = 0;
   bool is_of_earlier_cluster = false;  // The stanza has been upgraded since.
 
-  // The output says nothing about these two. See eyes/pgbackrest_data.h.
+  // The output says nothing about these two. See eyes/pgbackrest_eye.h.
   Finding data{};                              // The result of comparing its files with its manifest.
   std::optional<std::int64_t> stored_bytes{};  // The size of the files in its own folder.
 

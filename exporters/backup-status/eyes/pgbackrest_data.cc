@@ -1,4 +1,4 @@
-#include "exporters/backup-status/eyes/pgbackrest_data.h"
+#include "exporters/backup-status/eyes/pgbackrest_eye.h"
 
 #include <algorithm>
 

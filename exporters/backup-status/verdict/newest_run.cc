@@ -1,4 +1,4 @@
-#include "exporters/backup-status/verdict/newest_run.h"
+#include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
 #include <limits>

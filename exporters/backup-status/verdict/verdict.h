@@ -16,7 +16,7 @@
 //
 //   inventory.h   lists all files with their states, follows renames (renames.cc) and compares sizes
 //   copies.cc     finds each file in the other places
-//   newest_run.h  groups the files of the newest run
+//   newest_run.cc groups the files of the newest run
 //   runs.cc       judges the last run and the schedule (schedule.h)
 //   recovery.cc   computes what could be restored, also with the WAL archive (wal_chain.h)
 class Backup {
