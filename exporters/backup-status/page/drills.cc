@@ -8,12 +8,22 @@ namespace {
 
 const Metric kLastWorked("backup_drill_last_success_timestamp_seconds", Type::kGauge,
                          "When the last successful drill ended.", "drill");
-const Metric kMaxAge("backup_drill_age_objective_seconds", Type::kGauge,
-                     "Objective: how long ago the last successful drill may be.", "drill");
-const Metric kRto("backup_drill_restore_objective_seconds", Type::kGauge, "Objective: how long a restore may take.",
-                  "drill");
-const Metric kRpo("backup_drill_lost_objective_seconds", Type::kGauge, "Objective: how old restored data may be.",
-                  "drill");
+
+// An objective of zero is none.
+std::optional<double> ObjectiveSeconds(Duration objective) {
+  return objective > Duration::zero() ? std::optional(Seconds(objective)) : std::nullopt;
+}
+
+const MetricTable<DrillOptions, 1> kOfDrillOptions(
+    {"drill"}, {
+                   {"backup_drill_age_objective_seconds", Type::kGauge,
+                    "Objective: how long ago the last successful drill may be.",
+                    [](auto& drill) { return Seconds(drill.max_age); }},
+                   {"backup_drill_restore_objective_seconds", Type::kGauge, "Objective: how long a restore may take.",
+                    [](auto& drill) { return ObjectiveSeconds(drill.rto); }},
+                   {"backup_drill_lost_objective_seconds", Type::kGauge, "Objective: how old restored data may be.",
+                    [](auto& drill) { return ObjectiveSeconds(drill.rpo); }},
+               });
 
 // How old the newest restored data was.
 std::optional<double> Lost(const RunReport& r) {
@@ -42,14 +52,11 @@ const MetricTable<RunReport, 1> kOfFinishedDrill(
 
 void AddMetrics(const std::vector<DrillSnapshot>& drills, Samples& out) {
   for (const DrillSnapshot& drill : drills) {
-    const DrillOptions& o = drill.options;
-    out.Add(kMaxAge, {o.name}, Seconds(o.max_age));
-    if (o.rto > Duration::zero()) out.Add(kRto, {o.name}, Seconds(o.rto));
-    if (o.rpo > Duration::zero()) out.Add(kRpo, {o.name}, Seconds(o.rpo));
+    const std::string& name = drill.options.name;
+    kOfDrillOptions.Add(out, {name}, drill.options);
     if (!drill.report) continue;
-    const RunReport& r = *drill.report;
-    if (r.last_success > 0) out.Add(kLastWorked, {o.name}, r.last_success);
-    if (r.started != 0) kOfFinishedDrill.Add(out, {o.name}, r);
+    if (drill.report->last_success > 0) out.Add(kLastWorked, {name}, drill.report->last_success);
+    if (drill.report->started != 0) kOfFinishedDrill.Add(out, {name}, *drill.report);
   }
 }
 

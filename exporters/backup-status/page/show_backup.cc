@@ -4,33 +4,38 @@
 
 namespace {
 
-const Metric kLeft("backup_restorable", Type::kGauge, "Whether a valid backup exists in any place. Absent if unknown.",
-                   "backup");
-const Metric kLastRun("backup_last_run_success", Type::kGauge,
-                      "Whether the last run made a valid backup. Absent if its files cannot be verified.", "backup");
-const Metric kLastRunTime("backup_last_run_timestamp_seconds", Type::kGauge, "When the last run ended.", "backup");
-const Metric kDuration("backup_last_run_duration_seconds", Type::kGauge,
-                       "How long the last run took, according to its report.", "backup");
-const Metric kExitCode("backup_last_run_exit_code", Type::kGauge,
-                       "The exit status of the last run, according to its "
-                       "report.",
-                       "backup");
 const Metric kNewestState("backup_newest_file_state", Type::kStateSet,
                           "State of the newest file, or of a broken or unreadable file of the same run: valid, "
                           "unchecked, writing, empty, incomplete (part of the dump or run is missing), truncated, "
                           "corrupt, wrong_format, trailing_garbage, checksum_mismatch, too_small, unreadable, "
                           "not_checkable (encrypted, in another format, or an archive without a dump).",
                           "backup", "state");
-const Metric kNewestBytes("backup_newest_file_bytes", Type::kGauge,
-                          "Size of the newest file, or of all files of a physical backup.", "backup");
 const Metric kRecovery("backup_recovery_point_timestamp_seconds", Type::kGauge,
                        "The time to which the data can be restored: from a backup alone, from a copy on another site, "
                        "or from a backup and WAL.",
                        "backup", "from");
 
+std::optional<bool> LastRunSucceeded(const BackupSnapshot& backup) {
+  const std::optional<LastRun>& run = backup.last_run;
+  return run && run->outcome != LastRun::kUnverified ? std::optional(!run->failed()) : std::nullopt;
+}
+
+std::optional<bool> HasValidBackup(const BackupSnapshot& backup) {
+  const Tri restorable = backup.recovery.has_valid_backup;
+  return restorable.IsUnknown() ? std::nullopt : std::optional(restorable.IsYes());
+}
+
 const MetricTable<BackupSnapshot, 1> kOfSnapshot(
     {"backup"},
     {
+        {"backup_restorable", Type::kGauge, "Whether a valid backup exists in any place. Absent if unknown.",
+         HasValidBackup},
+        {"backup_last_run_success", Type::kGauge,
+         "Whether the last run made a valid backup. Absent if its files cannot be verified.", LastRunSucceeded},
+        {"backup_last_run_timestamp_seconds", Type::kGauge, "When the last run ended.",
+         [](auto& backup) { return backup.last_run ? backup.last_run->end : backup.last_file_at; }},
+        {"backup_newest_file_bytes", Type::kGauge, "Size of the newest file, or of all files of a physical backup.",
+         &BackupSnapshot::newest_bytes},
         {"backup_last_success_timestamp_seconds", Type::kGauge,
          "When the newest valid backup was complete, even if it has since been deleted.",
          &BackupSnapshot::last_success_at},
@@ -50,6 +55,15 @@ const MetricTable<BackupSnapshot, 1> kOfSnapshot(
          &BackupSnapshot::next_run_bytes},
     });
 
+const MetricTable<RunReport, 1> kOfFinishedRun(
+    {"backup"},
+    {
+        {"backup_last_run_duration_seconds", Type::kGauge, "How long the last run took, according to its report.",
+         [](auto& report) { return report.finished - report.started; }},
+        {"backup_last_run_exit_code", Type::kGauge, "The exit status of the last run, according to its report.",
+         &RunReport::exit_code},
+    });
+
 const MetricTable<Punctuality, 1> kOfPunctuality(
     {"backup"},
     {
@@ -65,22 +79,10 @@ const MetricTable<Punctuality, 1> kOfPunctuality(
 
 void AddBackupMetrics(const BackupSnapshot& backup, Samples& out) {
   const std::string& name = backup.options.name;
-  auto add = [&](const Metric<1>& metric, std::optional<double> value) {
-    if (value) out.Add(metric, {name}, *value);
-  };
-  const std::optional<LastRun>& run = backup.last_run;
   kOfSnapshot.Add(out, {name}, backup);
-  if (run && run->outcome != LastRun::kUnverified) add(kLastRun, !run->failed());
-  add(kLastRunTime, run ? run->end : backup.last_file_at);
-  if (auto& report = backup.finished_report; report && !report->died) {
-    add(kDuration, report->finished - report->started);
-    add(kExitCode, report->exit_code);
-  }
+  if (auto& report = backup.finished_report; report && !report->died) kOfFinishedRun.Add(out, {name}, *report);
   if (backup.punctuality) kOfPunctuality.Add(out, {name}, *backup.punctuality);
   if (backup.newest_state) out.AddState(kNewestState, {name, ""}, kFileStates, FileStateName(*backup.newest_state));
-  add(kNewestBytes, backup.newest_bytes);
-
-  if (const Tri restorable = backup.recovery.has_valid_backup; !restorable.IsUnknown()) add(kLeft, restorable.IsYes());
   for (auto& [from, point] :
        {std::pair("backup", backup.recovery.point), std::pair("other_site", backup.offsite_recovery_point),
         std::pair("wal", backup.wal_recovery_point)})

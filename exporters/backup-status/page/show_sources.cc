@@ -10,20 +10,34 @@ const Metric kState("backup_place_state", Type::kStateSet,
                     "backup", "place", "target_site", "state");
 const Metric kRead("backup_place_read_timestamp_seconds", Type::kGauge, "When the place was last listed.", "backup",
                    "place", "target_site");
-const Metric kFiles("backup_place_files", Type::kGauge, "Backup files in the place.", "backup", "place", "target_site");
-const Metric kOthers("backup_place_other_files", Type::kGauge, "Files in the place whose names do not match.", "backup",
-                     "place", "target_site");
-const Metric kBytes("backup_place_bytes", Type::kGauge, "Size of all backup files in the place.", "backup", "place",
-                    "target_site");
-const Metric kFree("backup_place_free_bytes", Type::kGauge, "Free space of the file system that holds the place.",
-                   "backup", "place", "target_site");
-const Metric kSize("backup_place_size_bytes", Type::kGauge, "Size of the file system that holds the place.", "backup",
-                   "place", "target_site");
 const Metric kCopies("backup_copies", Type::kGauge,
                      "Backups by their state in this place: present, missing (including those in transit), late "
                      "(missing for longer than max_lag), different, not_compared (present with the right size, but the "
                      "contents cannot be compared). Includes files that cannot be verified.",
                      "backup", "place", "target_site", "state");
+
+double TotalBytes(const Listing& listing) {
+  double bytes = listing.omitted_bytes;
+  for (auto& file : listing.files) bytes += static_cast<double>(file.bytes);
+  return bytes;
+}
+
+const MetricTable<Listing, 3> kOfListing(
+    {"backup", "place", "target_site"},
+    {
+        {"backup_place_files", Type::kGauge, "Backup files in the place.",
+         [](auto& listing) { return listing.omitted + static_cast<double>(listing.files.size()); }},
+        {"backup_place_other_files", Type::kGauge, "Files in the place whose names do not match.", &Listing::others},
+        {"backup_place_bytes", Type::kGauge, "Size of all backup files in the place.", TotalBytes},
+    });
+const MetricTable<Listing::Space, 3> kOfSpace(
+    {"backup", "place", "target_site"},
+    {
+        {"backup_place_free_bytes", Type::kGauge, "Free space of the file system that holds the place.",
+         &Listing::Space::free_bytes},
+        {"backup_place_size_bytes", Type::kGauge, "Size of the file system that holds the place.",
+         &Listing::Space::total_bytes},
+    });
 
 const Metric kPgbackrestState(
     "backup_pgbackrest_state", Type::kStateSet,
@@ -31,10 +45,14 @@ const Metric kPgbackrestState(
     "state");
 const Metric kSets("backup_pgbackrest_sets", Type::kGauge, "Backups of this type in the repositories.", "backup",
                    "type");
-const Metric kSetTime("backup_pgbackrest_last_timestamp_seconds", Type::kGauge,
-                      "When the last backup of this type was complete.", "backup", "type");
-const Metric kSetBytes("backup_pgbackrest_last_bytes", Type::kGauge,
-                       "How much the last backup of this type added to its repository.", "backup", "type");
+const MetricTable<PgbackrestBackup, 2> kOfLastSet(
+    {"backup", "type"},
+    {
+        {"backup_pgbackrest_last_timestamp_seconds", Type::kGauge, "When the last backup of this type was complete.",
+         &PgbackrestBackup::stop},
+        {"backup_pgbackrest_last_bytes", Type::kGauge, "How much the last backup of this type added to its repository.",
+         &PgbackrestBackup::repo_bytes},
+    });
 
 const Metric kWalState("backup_wal_state", Type::kStateSet,
                        "Whether the WAL archive can be read and holds segments: ok, or the cause of the failure.",
@@ -58,26 +76,14 @@ const MetricTable<WalChain, 1> kOfWalChain(
                 });
 
 void AddPlace(const std::string& name, const PlaceOptions& options, const PlaceSnapshot& place, Samples& out) {
-  auto add = [&](const Metric<3>& metric, double value) {
-    out.Add(metric, {name, options.name, options.target_site}, value);
-  };
-  if (place.listed_at) add(kRead, *place.listed_at);
+  if (place.listed_at) out.Add(kRead, {name, options.name, options.target_site}, *place.listed_at);
   if (!place.health) return;
   out.AddState(kState, {name, options.name, options.target_site, ""}, kSourceStates, SourceState(place.health->status));
   if (!place.listing) return;
   const Listing& listing = *place.listing;
   // A folder that does not exist has no number of files, not even 0.
-  if (!absl::IsNotFound(place.health->status)) {
-    double bytes = listing.omitted_bytes;
-    for (auto& file : listing.files) bytes += static_cast<double>(file.bytes);
-    add(kFiles, listing.omitted + static_cast<double>(listing.files.size()));
-    add(kOthers, listing.others);
-    add(kBytes, bytes);
-  }
-  if (listing.space) {
-    add(kFree, listing.space->free_bytes);
-    add(kSize, listing.space->total_bytes);
-  }
+  if (!absl::IsNotFound(place.health->status)) kOfListing.Add(out, {name, options.name, options.target_site}, listing);
+  if (listing.space) kOfSpace.Add(out, {name, options.name, options.target_site}, *listing.space);
   if (auto& copies = place.copies)
     for (auto& [state, count] :
          {std::pair("present", copies->present), std::pair("missing", copies->missing), std::pair("late", copies->late),
@@ -91,9 +97,7 @@ void AddPgbackrest(const std::string& name, const PgbackrestInfo& info, Samples&
     out.Add(kSets, {name, type},
             static_cast<double>(std::count_if(info.backups.begin(), info.backups.end(), has_type)));
     const auto last = std::find_if(info.backups.rbegin(), info.backups.rend(), has_type);
-    if (last == info.backups.rend()) continue;
-    out.Add(kSetTime, {name, type}, last->stop);
-    out.Add(kSetBytes, {name, type}, last->repo_bytes);
+    if (last != info.backups.rend()) kOfLastSet.Add(out, {name, type}, *last);
   }
 }
 
