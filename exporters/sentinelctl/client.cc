@@ -72,7 +72,9 @@ HttpCall WithHeaders(HttpCall call, const Access& access) {
 
 absl::Status WithTlsRemedy(const absl::Status& error, const HttpTrace& trace) {
   const std::string text(error.message());
-  const bool unknown_ca = text.find("self-signed") != text.npos || text.find("issuer") != text.npos;
+  const CertificateFault fault = trace.certificate ? trace.certificate->fault : CertificateFault::kNone;
+  const bool is_untrusted = fault == CertificateFault::kSelfSigned || fault == CertificateFault::kUntrusted;
+  const bool unknown_ca = trace.fault == HttpFault::kCertificate && is_untrusted;
   if (unknown_ca) return absl::PermissionDeniedError(text + "; name its CA with --ca-file");
   if (trace.fault == HttpFault::kOurCertificate)
     return absl::PermissionDeniedError(text + "; check --cert-file and --key-file");

@@ -3,8 +3,6 @@
 
 namespace {
 
-constexpr std::string_view kWalArchiveName = "the WAL archive";
-
 std::string AgoAt(double unix_seconds, const Now& now) {
   return AgoText(unix_seconds, now) + " (at " + ClockText(unix_seconds, now) + ")";
 }
@@ -148,16 +146,17 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
 }
 
 std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& now) {
-  std::vector<std::pair<std::string, std::optional<SourceHealth>>> sources;
+  std::vector<std::pair<std::string, const std::optional<SourceHealth>*>> sources;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
-    sources.emplace_back("place " + backup.options.places[i].name, backup.places[i].health);
-  if (backup.options.pgbackrest) sources.emplace_back("pgBackRest", backup.pgbackrest_health);
-  sources.emplace_back(kRunReportName, backup.report_health);
-  sources.emplace_back(kWalArchiveName, backup.wal_health);
-  sources.emplace_back(kWalServerName, backup.wal_server_health);
-  for (auto& [source, health] : sources) {
+    sources.emplace_back("place " + backup.options.places[i].name, &backup.places[i].health);
+  if (backup.options.pgbackrest) sources.emplace_back("pgBackRest", &backup.pgbackrest_health);
+  sources.emplace_back(kRunReportName, &backup.report_health);
+  sources.emplace_back("the WAL archive", &backup.wal_health);
+  sources.emplace_back(kWalServerName, &backup.wal_server_health);
+  for (auto& [source, field] : sources) {
+    const std::optional<SourceHealth>& health = *field;
     if (!health || health->status.ok()) continue;
-    const bool is_main_source = source == sources.front().first;
+    const bool is_main_source = field == sources.front().second;
     const std::string why = health->hung_since ? "No poll has returned since " + ClockText(*health->hung_since, now) +
                                                      ". A network mount may be hanging."
                                                : std::string(health->status.message());
@@ -168,7 +167,7 @@ std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& no
         "",
         {{"Why", why}},
         "BackupPlaceUnreadable"};
-    if (source == kWalArchiveName && absl::IsNotFound(health->status)) {
+    if (field == &backup.wal_health && absl::IsNotFound(health->status)) {
       card.lead = "No recovery can go beyond a base backup.";
       card.rows.emplace_back("Do now",
                              "Check archive_mode and pg_stat_archiver on the primary, and that "

@@ -242,11 +242,12 @@ void AddMeasurements(const std::vector<Outage>& outages, Document& document) {
     }
     if (MayHaveLostWrites(outage)) {
       const Loss lost = outage.change.lost.value_or(Loss());
-      constexpr std::string_view kLabel = "data loss: ";  // The first column has it already.
-      const std::string value = LossText(outage.change);
-      rows.push_back({{outage.Name() + ", data loss"},
-                      {value.starts_with(kLabel) ? value.substr(kLabel.size()) : value},
-                      ObjectiveText(lost.low_seconds, lost.high_seconds, outage.rpo_seconds)});
+      // The sentence for a loss that has only an upper bound would repeat the first column.
+      const bool has_only_bound = lost.seconds && lost.low_seconds.value_or(0) == 0 && lost.high_seconds > 0;
+      rows.push_back(
+          {{outage.Name() + ", data loss"},
+           {has_only_bound ? "between 0 and " + InWords(*lost.high_seconds) + " of writes" : LossText(outage.change)},
+           ObjectiveText(lost.low_seconds, lost.high_seconds, outage.rpo_seconds)});
     }
   }
   if (rows.empty()) return;

@@ -65,6 +65,13 @@ class Client : public testing::Test {
   TemporaryDirectory home_;
 };
 
+TEST_F(Client, AdvisesOnAnUnknownCertificateAuthority) {
+  Certificate own("IP:127.0.0.1");
+  const Peer peer([&](const Socket& socket) { TlsSession(socket, own).Answer(kOk); });
+  EXPECT_THAT(Get("https://127.0.0.1:" + std::to_string(peer.port()), {}),
+              testing::EndsWith("; name its CA with --ca-file"));
+}
+
 TEST_F(Client, SendsTheLoginOverTls) {
   Certificate own("IP:127.0.0.1");
   std::string request;
