@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "exporters/backup-status/wal_names.h"
+#include "common/dumps/wal_names.h"
 
 // Finds gaps in the WAL archive. One missing segment ends every recovery there, and PostgreSQL then reports success.
 // Times are Unix seconds.

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "common/dumps/wal_names.h"
 #include "exporters/backup-status/eyes/contents.h"
 #include "exporters/backup-status/eyes/custom_dump.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/listed_file.h"
-#include "exporters/backup-status/wal_names.h"
 
 namespace {
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "common/dumps/names.h"
+#include "common/dumps/wal_names.h"
 #include "common/json.h"
 #include "common/text/quantity.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 #include "exporters/backup-status/eyes/little_endian.h"
-#include "exporters/backup-status/wal_names.h"
 #include "exporters/backup-status/zone.h"
 
 namespace {

@@ -3,12 +3,12 @@
 #include <map>
 #include <set>
 
+#include "common/dumps/wal_names.h"
 #include "common/json.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/etags.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/eyes/read_whole.h"
-#include "exporters/backup-status/wal_names.h"
 
 using namespace std::chrono_literals;
 
@@ -39,7 +39,7 @@ struct DataDirectory {
 
 bool IsOwnWal(std::string_view name) {
   const bool is_in_wal_folder = FolderOf(name) == "pg_wal/" || FolderOf(name) == "pg_xlog/";
-  return is_in_wal_folder && BaseName(name).size() == 24 && ParseWalName(name);
+  return is_in_wal_folder && IsSegmentName(BaseName(name));
 }
 
 absl::StatusOr<StoredData> ListData(const BackupFile& backup, const Layout& layout, FileReader& reader) {
@@ -165,7 +165,7 @@ Finding WithOwnWal(Finding finding, const DataDirectory& directory) {
   const WalFile first = *ParseWalName(finding.first_wal);
   // The first segment of a log does not reveal the size.
   const auto own = static_cast<std::uint64_t>(directory.wal.begin()->second);
-  const bool own_fits = first.segment == 0 && own >= 1 << 20 && own <= 1 << 30 && (own & (own - 1)) == 0;
+  const bool own_fits = first.segment == 0 && IsSegmentSize(own);
   const std::uint64_t bytes = own_fits ? own : inferred_bytes;
   const std::uint64_t last =
       own_fits && has_recorded_end ? first.Number(bytes) : ParseWalName(finding.last_wal)->Number(bytes);

@@ -95,8 +95,7 @@ WalEye::Header WalEye::ParseHeader(std::string_view page) {
   const bool is_long =
       (LittleEndian(page, 0, 2) & 0xFE00) == 0xD000 && (LittleEndian(page, 2, 2) & kLongHeaderFlag) != 0;
   const std::uint64_t bytes = LittleEndian(page, 32, 4);
-  const bool has_size = bytes >= 1 << 20 && bytes <= 1 << 30 && (bytes & (bytes - 1)) == 0;
-  return is_long && has_size ? Header{LittleEndian(page, 24, 8), bytes} : Header();
+  return is_long && IsSegmentSize(bytes) ? Header{LittleEndian(page, 24, 8), bytes} : Header();
 }
 
 WalEye::Header WalEye::HeaderOf(const BackupFile& segment, const Deadline& deadline) {
@@ -146,8 +145,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
           if (age(*file) > age(cluster.latest)) cluster.latest = *file;
           if (BaseName(file->name) > BaseName(cluster.highest.name)) cluster.highest = *file;
         }
-        if (is_plain && bytes >= 1 << 20 && bytes <= 1 << 30 && (bytes & (bytes - 1)) == 0)
-          cluster.plain_bytes = std::max(cluster.plain_bytes, bytes);
+        if (is_plain && IsSegmentSize(bytes)) cluster.plain_bytes = std::max(cluster.plain_bytes, bytes);
       },
       deadline);
   if (!listed.ok()) return listed;
@@ -188,7 +186,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
     if (const auto known = branches_.find(timeline); known != branches_.end()) {
       archive.branches.insert(*known);
     } else if (auto text = source_->ReadSmall(file.name, deadline); text.ok()) {
-      if (const auto branch = ParseWalHistory(*text)) archive.branches[timeline] = *branch;
+      if (const auto history = ParseWalHistory(*text); !history.empty()) archive.branches[timeline] = history.back();
     }
   }
   branches_ = archive.branches;

@@ -14,13 +14,13 @@
 
 #include "common/deadline.h"
 #include "common/dumps/names.h"
+#include "common/dumps/wal_names.h"
 #include "common/system/descriptor.h"
 #include "common/system/errors.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
-#include "exporters/sentinelctl/restore/wal.h"
 #include "exporters/sentinelctl/restore/workspace.h"
 
 namespace sentinelctl::restore {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <span>
 
+#include "common/dumps/wal_names.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"
 
@@ -27,9 +28,8 @@ std::string NameOf(const BackupFile& file) { return fs::path(file.path).filename
 std::string ParentOf(const BackupFile& file) { return fs::path(file.path).parent_path(); }
 
 bool IsWalName(std::string_view name) {
-  constexpr std::size_t kSegmentNameLength = 24;
   const std::string_view digits = name.substr(0, name.find_first_not_of("0123456789ABCDEF"));
-  return digits.size() == kSegmentNameLength && digits.starts_with("0000");
+  return IsSegmentName(digits) && digits.starts_with("0000");
 }
 
 // The names of two runs of a backup differ like this.

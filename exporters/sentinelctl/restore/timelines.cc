@@ -16,14 +16,8 @@
 namespace sentinelctl::restore {
 namespace {
 
-// The name of a segment has three hexadecimal numbers: the timeline, and the high and low part of its position.
-constexpr std::size_t kWalNumberDigits = 8;
 constexpr std::uint64_t kLogBytes = std::uint64_t{1} << 32;
 constexpr std::size_t kMaxHistoryBytes = 16 << 20;
-
-bool IsUpperHex(std::string_view text, std::size_t digits) {
-  return text.size() == digits && text.find_first_not_of("0123456789ABCDEF") == text.npos;
-}
 
 // Parses "... lsn: 0/06000028, prev 0/05000100, desc: COMMIT 2026-01-02 03:04:05.678901 UTC", if it is from `from_lsn`
 // on. COMMIT_PREPARED has the transaction's number and a colon before the time.
@@ -89,32 +83,13 @@ struct BranchReader {
 
 }  // namespace
 
-bool IsSegmentName(std::string_view name) { return IsUpperHex(name, 3 * kWalNumberDigits); }
-
-bool IsHistoryName(std::string_view name) {
-  return IsUpperHex(name.substr(0, kWalNumberDigits), kWalNumberDigits) && name.substr(kWalNumberDigits) == ".history";
-}
-
-std::string HistoryName(std::uint32_t timeline) { return absl::StrFormat("%08X.history", timeline); }
-
 Segment WalFormat::Parse(std::string_view name) const {
-  unsigned timeline = 0;
-  unsigned high = 0;
-  unsigned low = 0;
-  std::sscanf(std::string(name).c_str(), "%8X%8X%8X", &timeline, &high, &low);
-  return {timeline, high * (kLogBytes / segment_bytes) + low};
+  const std::optional<WalFile> file = ParseWalName(name);
+  return file ? Segment{file->timeline, file->Number(segment_bytes)} : Segment();
 }
 
 std::string WalFormat::Name(const Segment& segment) const {
-  const std::uint64_t in_log = kLogBytes / segment_bytes;
-  return absl::StrFormat("%08X%08X%08X", segment.timeline, segment.number / in_log, segment.number % in_log);
-}
-
-std::optional<std::uint64_t> ParseLsn(const std::string& text) {
-  unsigned high = 0;
-  unsigned low = 0;
-  if (std::sscanf(text.c_str(), "%8X/%8X", &high, &low) != 2) return std::nullopt;
-  return high * kLogBytes + low;
+  return WalName(segment.timeline, segment.number, segment_bytes);
 }
 
 absl::StatusOr<WalRecords> DumpWal(const Workspace& workspace, const WalFormat& format, const std::string& manager,
@@ -140,14 +115,9 @@ absl::StatusOr<std::vector<Fork>> FetchForks(const Workspace& workspace, const W
   if (!*found) return forks;
   const auto text = ReadFile(workspace.input + "/" + HistoryName(timeline), kMaxHistoryBytes);
   if (!text.ok()) return Named(HistoryName(timeline), text.status());
-  for (const std::string_view line : SplitWords(*text, "\n")) {
-    const std::vector<std::string_view> fields = SplitWords(line, " \t");
-    if (fields.size() < 2) continue;
-    const auto from = ParseExact<std::uint32_t>(fields[0]);
-    const auto lsn = ParseLsn(std::string(fields[1]));
-    if (!from || !lsn) continue;
-    if (!forks.empty()) forks.back().to = *from;
-    forks.push_back({.from = *from, .to = timeline, .lsn = *lsn});
+  for (const WalBranch& branch : ParseWalHistory(*text)) {
+    if (!forks.empty()) forks.back().to = branch.parent;
+    forks.push_back({.from = branch.parent, .to = timeline, .lsn = branch.position});
   }
   return forks;
 }

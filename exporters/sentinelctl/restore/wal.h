@@ -7,13 +7,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/dumps/wal_names.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
 
 namespace sentinelctl::restore {
-
-bool IsSegmentName(std::string_view name);
-bool IsHistoryName(std::string_view name);
-std::string HistoryName(std::uint32_t timeline);
 
 struct Segment {
   std::uint32_t timeline = 0;  // 0 stands for no segment
@@ -26,7 +23,7 @@ struct WalFormat {
   std::string programs;
   std::uint64_t segment_bytes = 0;
 
-  // `name` is that of a segment. Of a history file, it yields the timeline.
+  // `name` is that of a segment.
   Segment Parse(std::string_view name) const;
   std::string Name(const Segment& segment) const;
 };
@@ -50,9 +47,6 @@ struct Fork {
 // Returns the forks that lead to `timeline`, oldest first, or none if the archive lacks its history file.
 absl::StatusOr<std::vector<Fork>> FetchForks(const Workspace& workspace, const WalArchive& archive,
                                              std::uint32_t timeline);
-
-// Parses a position such as "0/6000028" at the start of `text`.
-std::optional<std::uint64_t> ParseLsn(const std::string& text);
 
 // The way that a recovery has taken.
 struct RecoveredPath {
@@ -93,7 +87,7 @@ class WalFeed {
   std::optional<std::uint32_t> DefaultTimeline() const;
 
  private:
-  absl::StatusOr<bool> FetchHistory(const std::string& name);
+  absl::StatusOr<bool> FetchHistory(std::uint32_t timeline);
   absl::Status Inspect(const Segment& segment);
   bool LiesAhead(const Segment& segment) const;
   absl::StatusOr<std::vector<std::string>> LikelyLaterSegments() const;

@@ -36,7 +36,8 @@ absl::Status WalFeed::TakeBundledSegments() const {
 }
 
 absl::StatusOr<bool> WalFeed::Fetch(const std::string& name) {
-  if (IsHistoryName(name) && archive_.fetch) return FetchHistory(name);
+  const std::optional<WalFile> file = ParseWalName(name);
+  if (file && name == HistoryName(file->timeline) && archive_.fetch) return FetchHistory(file->timeline);
   if (!IsSegmentName(name)) return false;
   const Segment segment = format_.Parse(name);
   const bool is_new = segment.number > last_served_.number;
@@ -67,10 +68,10 @@ absl::StatusOr<bool> WalFeed::Fetch(const std::string& name) {
 
 // The server chooses its timeline before it requests a segment. To find the newest, it continues until a file is
 // absent.
-absl::StatusOr<bool> WalFeed::FetchHistory(const std::string& name) {
-  const auto found = archive_.fetch(name);
+absl::StatusOr<bool> WalFeed::FetchHistory(std::uint32_t timeline) {
+  const auto found = archive_.fetch(HistoryName(timeline));
   if (!found.ok() || last_requested_ != Segment()) return found;
-  if (*found) target_timeline_ = std::max(target_timeline_, format_.Parse(name).timeline);
+  if (*found) target_timeline_ = std::max(target_timeline_, timeline);
   seeks_newest_timeline_ = seeks_newest_timeline_ || !*found;
   return found;
 }

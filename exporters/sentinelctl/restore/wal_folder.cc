@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "common/dumps/names.h"
+#include "common/dumps/wal_names.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
-#include "exporters/sentinelctl/restore/wal.h"
 
 namespace sentinelctl::restore {
 namespace {
@@ -18,7 +18,7 @@ using WalPaths = std::map<std::string, std::string>;
 
 std::optional<std::string> RequestedName(const std::string& file) {
   const std::string first = file.substr(0, file.find_first_of(".-"));
-  if (IsHistoryName(first + ".history") && file.starts_with(first + ".history")) return first + ".history";
+  if (ParseWalName(first + ".history") && file.starts_with(first + ".history")) return first + ".history";
   // A .backup file is the label of a base backup. pg_receivewal pads the segment that it is writing to its full size,
   // unless it compresses.
   const bool is_partial = file.ends_with(".partial");

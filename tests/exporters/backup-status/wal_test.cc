@@ -30,10 +30,10 @@ TEST(WalNames, PostgresAndPgbackrestNamesAreParsed) {
   EXPECT_EQ(WalName(10, 2 * 256 + 6, 16 << 20), "0000000A0000000200000006");
 }
 
-TEST(WalNames, TheLastLineOfAHistoryCounts) {
-  EXPECT_EQ(ParseWalHistory("1\t0/7000000\tno recovery target specified\n\n2\t1/A0\treason\n"),
-            (WalBranch{2, (std::uint64_t{1} << 32) + 0xA0}));
-  EXPECT_FALSE(ParseWalHistory("nothing"));
+TEST(WalNames, AHistoryHasABranchInEachLine) {
+  EXPECT_THAT(ParseWalHistory("1\t0/7000000\tno recovery target specified\n\n2\t1/A0\treason\n"),
+              testing::ElementsAre(WalBranch{1, 0x7000000}, WalBranch{2, (std::uint64_t{1} << 32) + 0xA0}));
+  EXPECT_TRUE(ParseWalHistory("nothing").empty());
 }
 
 class WalTest : public testing::Test {

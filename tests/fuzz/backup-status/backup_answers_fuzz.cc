@@ -2,13 +2,13 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "common/dumps/wal_names.h"
 #include "exporters/backup-status/cron.h"
 #include "exporters/backup-status/eyes/checksum_file.h"
 #include "exporters/backup-status/eyes/credential_process.h"
 #include "exporters/backup-status/eyes/s3_answers.h"
 #include "exporters/backup-status/pgbackrest.h"
 #include "exporters/backup-status/report.h"
-#include "exporters/backup-status/wal_names.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <tuple>
 
+#include "common/dumps/wal_names.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/layouts.h"
-#include "exporters/backup-status/wal_names.h"
 #include "exporters/backup-status/zone.h"
 
 namespace {

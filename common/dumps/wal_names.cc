@@ -1,7 +1,8 @@
-#include "exporters/backup-status/wal_names.h"
+#include "common/dumps/wal_names.h"
 
 #include <algorithm>
 #include <charconv>
+#include <cstdio>
 
 #include "absl/strings/str_format.h"
 #include "common/text/strings.h"
@@ -50,10 +51,16 @@ std::optional<WalFile> ParseWalName(std::string_view name) {
   return WalFile{WalFile::kSegment, *timeline, *log, *segment};
 }
 
+bool IsSegmentName(std::string_view name) {
+  return name.size() == 24 && name.find_first_not_of("0123456789ABCDEF") == name.npos;
+}
+
 std::string WalName(std::uint32_t timeline, std::uint64_t number, std::uint64_t segment_bytes) {
   const std::uint64_t in_log = (std::uint64_t{1} << 32) / segment_bytes;
   return absl::StrFormat("%08X%08X%08X", timeline, number / in_log, number % in_log);
 }
+
+std::string HistoryName(std::uint32_t timeline) { return absl::StrFormat("%08X.history", timeline); }
 
 std::optional<std::uint64_t> ParseLsn(std::string_view text) {
   unsigned high = 0;
@@ -75,14 +82,14 @@ std::string LastSegment(std::string_view first, std::uint64_t begin, std::uint64
   return WalName(ParseWalName(first)->timeline, (end - 1) / bytes, bytes);
 }
 
-std::optional<WalBranch> ParseWalHistory(std::string_view text) {
-  std::optional<WalBranch> last;
+std::vector<WalBranch> ParseWalHistory(std::string_view text) {
+  std::vector<WalBranch> branches;
   while (!text.empty()) {
     const std::string line(text.substr(0, text.find('\n')));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     unsigned parent = 0, high = 0, low = 0;
     if (std::sscanf(line.c_str(), "%u %X/%X", &parent, &high, &low) == 3)
-      last = WalBranch{parent, (std::uint64_t{high} << 32) + low};
+      branches.push_back({parent, (std::uint64_t{high} << 32) + low});
   }
-  return last;
+  return branches;
 }
