@@ -22,9 +22,10 @@ std::optional<std::uint32_t> Eight(std::string_view text, std::size_t at) {
 // Whether `endings` consists only of those that archivers add when they compress or encrypt, such as ".gz.gpg". Any
 // other ending may mark a file that is still being written.
 bool IsArchiveEnding(std::string_view endings) {
-  constexpr std::string_view kKnown[] = {"gz", "gzip", "lz4", "zst", "zstd",   "bz2", "bzip2", "xz",
-                                         "br", "lzma", "lzo", "lz",  "snappy", "sz",  "zip",   "7z",
-                                         "Z",  "gpg",  "pgp", "asc", "age",    "enc", "aes"};
+  constexpr std::string_view kKnown[] = {"gz",  "gzip", "lz4",   "zst",       "zstd", "bz2",    "bzip2",
+                                         "xz",  "br",   "lzma",  "lzo",       "lz",   "snappy", "sz",
+                                         "zip", "7z",   "Z",     "gpg",       "pgp",  "asc",    "age",
+                                         "enc", "aes",  "crypt", "encrypted", "p7m",  "cms",    "smime"};
   if (endings.empty()) return true;
   if (endings[0] != '.') return false;
   for (std::string_view ending : Split(endings.substr(1), '.'))

@@ -37,3 +37,22 @@ inline std::vector<DumpFile> DumpFiles() {
     files.push_back({"Empty_" + ending, "touch b." + ending + "; tar cf x.tar a.sql b." + ending, false});
   return files;
 }
+
+// A file in a WAL archive, and the name under which a recovery requests it, or "" if it is no WAL.
+struct ArchivedName {
+  std::string file;
+  std::string requested;
+};
+
+inline std::vector<ArchivedName> ArchivedNames() {
+  const std::string segment = "000000010000000000000006";
+  const std::string history = "00000002.history";
+  std::vector<ArchivedName> names = {{segment + "-0123456789abcdef0123456789abcdef01234567.lz4", segment},
+                                     {segment + ".00000028.backup", ""}};
+  for (const std::string& name : {segment, history}) {
+    for (const char* ending : {"", ".gz", ".zst.age"}) names.push_back({name + ending, name});
+    for (const char* ending : {".sha256", ".tmp", ".gz.partial", ".gz.Ab12Cd", ".ready"})
+      names.push_back({name + ending, ""});
+  }
+  return names;
+}

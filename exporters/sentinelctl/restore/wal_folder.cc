@@ -4,7 +4,6 @@
 #include <map>
 #include <memory>
 
-#include "common/dumps/names.h"
 #include "common/dumps/wal_names.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/decode.h"
@@ -17,14 +16,12 @@ namespace {
 using WalPaths = std::map<std::string, std::string>;
 
 std::optional<std::string> RequestedName(const std::string& file) {
-  const std::string first = file.substr(0, file.find_first_of(".-"));
-  if (ParseWalName(first + ".history") && file.starts_with(first + ".history")) return first + ".history";
-  // A .backup file is the label of a base backup. pg_receivewal pads the segment that it is writing to its full size,
-  // unless it compresses.
-  const bool is_partial = file.ends_with(".partial");
-  const bool is_usable = is_partial ? file == first + ".partial" : file.find(".backup") == file.npos;
-  const bool is_accessory = !is_partial && (IsChecksumName(file) || IsTemporaryName(file));
-  return IsSegmentName(first) && is_usable && !is_accessory ? std::optional(first) : std::nullopt;
+  // pg_receivewal pads the segment that it is writing to its full size, unless it compresses.
+  const std::string stem = file.substr(0, file.find_first_of(".-"));
+  if (IsSegmentName(stem) && file == stem + ".partial") return stem;
+  const std::optional<WalFile> wal = ParseWalName(file);
+  if (!wal || wal->kind == WalFile::kBackup) return std::nullopt;
+  return wal->kind == WalFile::kHistory ? HistoryName(wal->timeline) : stem;
 }
 
 absl::StatusOr<WalPaths> ListWalFolder(const std::string& folder) {

@@ -6,6 +6,7 @@
 #include "exporters/backup-status/eyes/wal_eye.h"
 #include "exporters/backup-status/wal_chain.h"
 #include "tests/exporters/backup-status/replay.h"
+#include "tests/support/dump_files.h"
 #include "tests/support/files.h"
 
 namespace wal_test {
@@ -28,6 +29,13 @@ TEST(WalNames, PostgresAndPgbackrestNamesAreParsed) {
                            "000000010000000000000006.tmp", "000000010000000000000006-12"})
     EXPECT_FALSE(ParseWalName(name)) << name;
   EXPECT_EQ(WalName(10, 2 * 256 + 6, 16 << 20), "0000000A0000000200000006");
+}
+
+TEST(WalNames, AreThoseOfTheRestoreDrill) {
+  for (const auto& [file, requested] : ArchivedNames()) {
+    const std::optional<WalFile> wal = ParseWalName(file);
+    EXPECT_EQ(wal && wal->kind != WalFile::kBackup, !requested.empty()) << file;
+  }
 }
 
 TEST(WalNames, AHistoryHasABranchInEachLine) {
