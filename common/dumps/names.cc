@@ -48,6 +48,12 @@ bool IsTemporaryName(std::string_view name) {
                           ".incomplete", ".uploading"});
 }
 
+std::optional<std::string_view> TarStemOf(std::string_view name) {
+  const std::size_t ending = std::min(name.find(".tar"), name.find(".tgz"));
+  if (ending == name.npos || IsNamedLikeSideFile(name) || IsTemporaryName(name)) return std::nullopt;
+  return name.substr(0, ending);
+}
+
 bool IsPartOfDirectoryDump(std::string_view name) {
   name = BaseName(name);
   if (name == "toc.dat") return true;

@@ -25,6 +25,9 @@ bool IsNamedLikeSideFile(std::string_view name);
 // Whether a tool gives this name to a file that it is still writing.
 bool IsTemporaryName(std::string_view name);
 
+// Returns "base" for base.tar.gz and base.tgz, and nothing for a name that is not that of a finished tar archive.
+std::optional<std::string_view> TarStemOf(std::string_view name);
+
 // Whether the file belongs to pg_dump's directory or tar format: toc.dat, or the data of a table or of large objects.
 bool IsPartOfDirectoryDump(std::string_view name);
 // Whether such a file holds the rows of a table, as opposed to a table of contents or large objects.

@@ -48,9 +48,9 @@ bool IsSubfolderOfCluster(std::string_view name) {
 }
 
 std::optional<ClusterArchive> ClusterArchiveOf(std::string_view name) {
-  const std::size_t ending = name.find(".tar");
-  if (ending == name.npos || IsChecksumName(name) || IsTemporaryName(name)) return std::nullopt;
-  ClusterArchive archive{std::string(name.substr(0, ending)), 0, ""};
+  const std::optional<std::string_view> stem = TarStemOf(name);
+  if (!stem) return std::nullopt;
+  ClusterArchive archive{std::string(*stem), 0, ""};
   if (const std::size_t mark = archive.stem.rfind('_'); mark != name.npos) {
     archive.part = ParseExact<int>(std::string_view(archive.stem).substr(mark + 1)).value_or(0);
     if (archive.part > 0) archive.stem.resize(mark);

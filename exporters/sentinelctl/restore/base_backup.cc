@@ -105,10 +105,8 @@ double ModifiedAt(const fs::path& path) {
 // Returns "base" for base.tar.gz, and nothing for a file that is no tar archive.
 std::optional<std::string> TarStem(const fs::path& path) {
   const std::string name = path.filename();
-  const std::size_t ending = std::min(name.find(".tar"), name.find(".tgz"));
-  const bool is_accessory = IsNamedLikeSideFile(name) || IsTemporaryName(name);
-  if (ending == name.npos || is_accessory || TypeOf(path) != fs::file_type::regular) return std::nullopt;
-  return name.substr(0, ending);
+  const std::optional<std::string_view> stem = TarStemOf(name);
+  return stem && TypeOf(path) == fs::file_type::regular ? std::optional<std::string>(*stem) : std::nullopt;
 }
 
 // pg_basebackup writes the manifest last. Without one, the newest file shows when it stopped writing.

@@ -182,6 +182,12 @@ TEST_F(PhysicalTest, ATarBaseBackupNeedsAllItsArchives) {
   EXPECT_THAT(polling.Result(), Says("incomplete, lost", "base/5/1259 is missing"));
 }
 
+TEST_F(PhysicalTest, ASideFileIsNotTakenForTheArchiveWhoseNameItHas) {
+  Write("b/1/", TarFormat(3));
+  Write("b/1/", {{"base.tar.done", ""}, {"pg_wal.tar.err", "none\n"}});
+  EXPECT_THAT(Polling(Files("*/base.tar.gz")).Result(), kGood);
+}
+
 TEST_F(PhysicalTest, ABaseBackupWithoutWalNeedsTheArchive) {
   Write("b/1/", TarFormat(3));
   Remove("b/1/pg_wal.tar.gz");
