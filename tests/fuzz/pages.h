@@ -58,7 +58,7 @@ class Changes {
 // Enough to confirm a failure or a recovery.
 inline constexpr int kPollsPerChange = 4;
 
-// An exporter without eyes. The first group has a board of the type `B`.
+// An exporter without eyes. Its main boards have the type `B`.
 template <class B>
 class FuzzedExporter {
  public:
@@ -71,9 +71,12 @@ class FuzzedExporter {
     groups_ = *std::move(groups);
   }
 
-  void Post(typename B::Evidence evidence) {
+  // Posts to every board of that type.
+  template <class Target = B>
+  void Post(const typename Target::Evidence& evidence) {
     now_ = std::max(now_, Seconds(evidence.end - At(0)));
-    std::dynamic_pointer_cast<B>(groups_.front().judge)->Post(std::move(evidence), NowAt(now_));
+    for (const Group& group : groups_)
+      if (const auto board = std::dynamic_pointer_cast<Target>(group.judge)) board->Post(evidence, NowAt(now_));
   }
 
   // Renders everything, and aborts if anything has thrown since the program started.

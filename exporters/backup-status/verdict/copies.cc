@@ -90,7 +90,8 @@ CopyCounts MatchCopies(std::vector<Item>& items, std::size_t place, const PlaceO
     if (!item.listed || !item.IsPresumedGood() || item.file->start < from) continue;
     const auto copy = compared.find(item.file->name);
     const bool late = now > item.file->modified + Seconds(options.max_lag);
-    const bool may_be_omitted = copies.omitted > 0 && item.file->start <= copies.files.front().start;
+    const bool may_be_omitted =
+        copies.omitted > 0 && !copies.files.empty() && item.file->start <= copies.files.front().start;
     if (item.places[place] || (copy != compared.end() && !copy->second.is_listed)) {
       ++counts.present;
       counts.not_compared += copy->second.comparison == Comparison::kNotCompared;
