@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/system/state_files.h"
+#include "exporters/backup-status/verdict/inventory.h"
 #include "exporters/backup-status/verdict/steps.h"
 
 Backup::Backup(BackupOptions options) { Configure(std::move(options)); }
