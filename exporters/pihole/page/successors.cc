@@ -18,10 +18,7 @@ constexpr char kInterface[] = "dns.interface";
 constexpr const char* kNeededComponents[] = {"groups",    "lists",      "domains",   "clients",
                                              "dns_hosts", "dns_cnames", "dhcp_hosts"};
 
-// Reads the number at the beginning of a value.
-double SettingNumber(std::string_view value) {
-  return static_cast<double>(ParseExact<long long>(value.substr(0, value.find(' '))).value_or(0));
-}
+double SettingNumber(std::string_view value) { return static_cast<double>(ParseExact<long long>(value).value_or(0)); }
 
 std::string SettingOf(const PiholeSettings& settings, const std::string& name) {
   const auto found = settings.find(name);
@@ -38,24 +35,27 @@ bool HasFarFewerNames(const std::string& lost, const std::string& successor) {
 }
 
 // A rate limit is one property, "1000 per 60", because neither of its two keys means anything alone.
-std::string RateLimitOf(const PiholeSettings& settings) {
+struct RateLimit {
+  std::string text = "off";
+  double burst = std::numeric_limits<double>::infinity();
+  double per_second = std::numeric_limits<double>::infinity();
+};
+
+RateLimit RateLimitOf(const PiholeSettings& settings) {
   const std::string count = SettingOf(settings, "dns.rateLimit.count");
-  return SettingNumber(count) == 0 ? "off" : count + " per " + SettingOf(settings, "dns.rateLimit.interval");
+  const std::string interval = SettingOf(settings, "dns.rateLimit.interval");
+  const double burst = SettingNumber(count);
+  if (burst == 0) return {};
+  return {count + " per " + interval, burst, burst / std::max(1.0, SettingNumber(interval))};
 }
 
-double QueriesPerSecond(const std::string& limit) {
-  if (SettingNumber(limit) == 0) return std::numeric_limits<double>::infinity();
-  return SettingNumber(limit) / std::max(1.0, SettingNumber(limit.substr(limit.rfind(' ') + 1)));
-}
-
-// The same rate in shorter intervals would still cut off a burst.
-bool AllowsAsManyQueries(const std::string& lost, const std::string& successor) {
-  const bool allows_bursts = SettingNumber(successor) == 0 || SettingNumber(successor) >= SettingNumber(lost);
-  return allows_bursts && QueriesPerSecond(successor) >= QueriesPerSecond(lost);
-}
-
-bool AllowsFarFewerQueries(const std::string& lost, const std::string& successor) {
-  return QueriesPerSecond(successor) < 0.5 * QueriesPerSecond(lost);
+DifferenceRule RuleFor(const RateLimit& lost, const RateLimit& successor) {
+  using enum DifferenceEffect;
+  // The same rate in shorter intervals would still cut off a burst.
+  if (successor.burst >= lost.burst && successor.per_second >= lost.per_second) return {kRateLimit, kHarmless};
+  if (successor.per_second < 0.5 * lost.per_second)
+    return {kRateLimit, kBreaking, "it would refuse busy clients and routers"};
+  return {kRateLimit, kUnknown};
 }
 
 bool UsesOneInterface(const std::string& mode) { return mode == "SINGLE" || mode == "BIND"; }
@@ -138,8 +138,6 @@ const DifferenceRules& PiholeRules() {
        {"misc.normalizeCPU|misc.hide_*|misc.check.*", kHarmless},
        {"dns.localise|dns.domain.local|dns.specialDomains.designatedResolver", kHarmless, {}, IsDefaultOfNewerVersion},
        {"dns.rateLimit.*", kHarmless},
-       {kRateLimit, kHarmless, {}, AllowsAsManyQueries},
-       {kRateLimit, kBreaking, "it would refuse busy clients and routers", AllowsFarFewerQueries},
        {"dns.listeningMode", kHarmless, {}, ServesAsManyNetworks},
        {"dns.listeningMode", kBreaking, "it would ignore clients in other networks", ServesOnlyItsNetwork},
        {"dns.revServers", kHarmless, {}, ForwardsAsMuch},
@@ -156,6 +154,7 @@ const DifferenceRules& PiholeRules() {
 // What is compared of two Pi-holes. Equal properties may be left out.
 struct PiholePair {
   ServerProperties lost, successor;
+  DifferenceRules rules = PiholeRules();
   std::vector<std::string> uncompared;
   std::optional<Instant> observed;
 
@@ -184,7 +183,10 @@ PiholePair PairOf(const PiholeSnapshot& lost, const PiholeSnapshot& successor, c
       for (auto& [name, value] : *settings)
         if (name != kInterface || IsInterfaceUntested(successor, of_successor))
           pair.Add(name, SettingOf(of_lost, name), SettingOf(of_successor, name));
-    pair.Add(kRateLimit, RateLimitOf(of_lost), RateLimitOf(of_successor));
+    const RateLimit lost_limit = RateLimitOf(of_lost);
+    const RateLimit successor_limit = RateLimitOf(of_successor);
+    pair.Add(kRateLimit, lost_limit.text, successor_limit.text);
+    pair.rules.rules.push_back(RuleFor(lost_limit, successor_limit));
     pair.observed = std::min(first.settings.at, second.settings.at);
   } else {
     pair.uncompared.push_back("settings");
@@ -207,7 +209,7 @@ PiholePair PairOf(const PiholeSnapshot& lost, const PiholeSnapshot& successor, c
 }
 
 ServerComparison ComparePair(const PiholeSnapshot& lost, const PiholeSnapshot& successor, const PiholePair& pair) {
-  return CompareServers({lost.name, pair.lost}, {successor.name, pair.successor}, PiholeRules(), pair.observed);
+  return CompareServers({lost.name, pair.lost}, {successor.name, pair.successor}, pair.rules, pair.observed);
 }
 
 DifferenceEffect WorstEffect(const ServerComparison& comparison) {
