@@ -75,7 +75,7 @@ def await_told(watched, since, names, seconds):
 def put_back(lab, exporter, leader):
     """Starts the old leader; returns when, and when all was well by every account."""
     began = time.time()
-    lab.do("patroni", "start", leader)
+    lab.start(leader)
     measured.ready(lab, exporter)
     labs.wait(60, "the port for reading leads to a standby",
               lambda: exporter.scrape().get("ha_service_up", **READ_ROUTE) == 1)
@@ -163,7 +163,7 @@ def failover(lab, exporter, watched):
     """Test 1: the leader's machine is lost, and comes back minutes later."""
     leader, writer = lab.leader(), loss.write_for(lab, 5)
     fault = time.time()
-    lab.do("patroni", "kill-leader")
+    lab.kill_leader()
     new = promoted(writer, leader)
     print(f"{leader} killed; another member takes rows after {new - fault:.1f} s", flush=True)
     await_told(watched, fault, {"PostgresNoFailoverCandidate"}, 240)
@@ -182,13 +182,13 @@ def failover(lab, exporter, watched):
 
 def no_failover(lab, exporter, watched):
     """Patroni is paused when the leader's machine is lost, until the recovery time is missed."""
-    lab.do("patroni", "patch", lab["SCOPE"], '{"pause": true}')
+    lab.patch(lab["SCOPE"], {"pause": True})
     labs.wait(30, "Patroni is paused", lambda: paused(lab, True))
     leader, writer = lab.leader(), loss.write_for(lab, 5)
     fault = time.time()
-    lab.do("patroni", "kill-leader")
+    lab.kill_leader()
     await_told(watched, fault, {"PostgresNoLeader", "PostgresRtoMissed"}, RTO_S + 60)
-    lab.do("patroni", "patch", lab["SCOPE"], '{"pause": false}')
+    lab.patch(lab["SCOPE"], {"pause": False})
     new = promoted(writer, leader)
     back = put_back(lab, exporter, leader)
     print(f"{leader} killed while Patroni was paused; another member takes rows after"

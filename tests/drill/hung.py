@@ -61,7 +61,7 @@ def drill(lab, exporter):
     before, leader = measured.ready(lab, exporter), lab.leader()
     labs.wait(20, "the canary sings", lambda: canary(exporter, leader) == 1)
     begin, most, wrong = time.monotonic(), 0, []
-    lab.do("patroni", "stop", leader, "postmaster")
+    lab.freeze(leader, "postmaster")
     noticed = None
     try:
         while time.monotonic() < begin + NOTICED_WITHIN_S + 10:
@@ -72,7 +72,7 @@ def drill(lab, exporter):
             most = max(most, sockets(exporter.pid, lab.port(leader)))
             time.sleep(0.2)
     finally:
-        lab.do("patroni", "cont", leader, "postmaster")
+        lab.thaw(leader, "postmaster")
     thawed = time.monotonic()
     behind = backends(lab, leader, 3)
     labs.wait(40, "the canary sings again", lambda: canary(exporter, leader) == 1)

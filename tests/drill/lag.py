@@ -61,11 +61,11 @@ def link_dead(lab, exporter):
     writer = ground_truth.Writer(lab)
     labs.wait(10, "rows are written", writer.taken)
     watch = Watch(lab, exporter, writer, "pgc1")
-    lab.do("patroni", "stop-walreceiver", "pgc1")
+    lab.freeze("pgc1", "walreceiver")
     try:
         watch.look_for(20)
     finally:
-        lab.do("patroni", "cont-walreceiver", "pgc1")
+        lab.thaw("pgc1", "walreceiver")
         writer.stop()
     return watch.report("lag-link")
 
@@ -78,13 +78,13 @@ def replay_paused(lab, exporter):
     lab.ask(lab.leader(), quiet, lab["APP_DATABASE"])
     time.sleep(30)
     replica, writer = lab.replica(), Single(lab)
-    lab.do("patroni", "pause-replay", replica)
+    lab.pause_replay(replica)
     try:
         watch = Watch(lab, exporter, writer, replica)
         writer.write()
         watch.look_for(4)
     finally:
-        lab.do("patroni", "resume-replay", replica)
+        lab.resume_replay(replica)
     return watch.report("lag-pause")
 
 

@@ -55,9 +55,9 @@ def failover(lab, exporter):
     timeline, position = truth_of_wal.writes_at(lab, leader)
     writer = write_for(lab, 5)
     first = writer.taken()[0].number
-    lab.do("patroni", "stop", leader, "walsender")
+    lab.freeze(leader, "walsender")
     time.sleep(STALLED_S)
-    lab.do("patroni", "kill", leader)
+    lab.kill(leader)
     measured.closed(exporter, measured.SERVICE, before)
     switched = truth_of_wal.switched_at(lab, heir, timeline)
     writer.stop()
@@ -66,7 +66,7 @@ def failover(lab, exporter):
     rows = [row for row in writer.taken() if row.member == leader]
     lost, seconds = lost_rows(rows, truth_of_wal.present(lab, heir, first))
     size = truth_of_wal.written_end(lab, leader, timeline, position) - switched
-    lab.do("patroni", "start", leader)
+    lab.start(leader)
     kind, seen = measured.kind_of(page, before)[0], measured_loss(page)
     wrong = judge(kind, "failover", seconds, size, seen)
     return show("loss", kind, lost, seconds, size, seen, wrong)
@@ -76,7 +76,7 @@ def switchover(lab, exporter):
     before, leader, heir = measured.ready(lab, exporter), lab.leader(), lab.replica()
     writer = write_for(lab, 5)
     first = writer.taken()[0].number
-    lab.do("patroni", "switchover")
+    lab.switch_over()
     measured.closed(exporter, measured.SERVICE, before)
     writer.stop()
     time.sleep(12)  # for the history

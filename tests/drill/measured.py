@@ -13,7 +13,7 @@ heads_shown = None
 def ready(lab, exporter):
     """Waits until all is well, by HAProxy too, and the exporter says so; returns its page."""
     labs.wait(120, "the lab is healthy", lab.healthy)
-    lab.do("haproxy", "wait")
+    lab.await_routes()
 
     def up():
         page = exporter.scrape()

@@ -10,11 +10,11 @@ MID_ERROR_S = 0.5
 
 def inject(lab, name, leader):
     if name == "switchover":
-        lab.do("patroni", "switchover")
+        lab.switch_over()
     elif name == "failover":
-        lab.do("patroni", "kill-leader")
+        lab.kill_leader()
     else:
-        lab.do("patroni", "kill-postgres", leader)
+        lab.kill(leader, "postgres")
 
 
 def expected(name, truth):
@@ -38,7 +38,7 @@ def drill(lab, exporter, name):
     if said != expected(name, truth):
         wrong.append(f"expected {expected(name, truth)}")
     if name == "failover":
-        lab.do("patroni", "start", leader)
+        lab.start(leader)
     return measured.show({"outage (s)": name, "truth": truth.seconds, "low": seen[0],
                           "mid": seen[1], "high": seen[2], "kind             ": said[0],
                           "from": said[1], "to": said[2]}, wrong)

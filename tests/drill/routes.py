@@ -15,13 +15,16 @@ def drill(lab, exporter, name):
     writer = route_writer.RouteWriter(lab)
     labs.wait(10, "rows are written", lambda: len(writer.attempts) > 50)
     since = time.monotonic()
-    lab.do("patroni", "switchover" if name == "route-switchover" else "kill-leader")
+    if name == "route-switchover":
+        lab.switch_over()
+    else:
+        lab.kill_leader()
     page = measured.closed(exporter, measured.ROUTE, before)
     time.sleep(2)  # the exporter goes on counting after the edge
     page = exporter.scrape()
     writer.stop()
     if name == "route-failover":
-        lab.do("patroni", "start", leader)
+        lab.start(leader)
     truth, wrong_role = writer.outage(since), writer.seconds("wrong_role")
     seen = measured.bounds(page, "ha_last_outage_seconds", **measured.ROUTE)
     counted = measured.grown(page, before, "postgres_ha_route_state_seconds_total", **WRONG_ROLE)

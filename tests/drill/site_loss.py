@@ -13,15 +13,15 @@ LOOKS = 4  # at the growing seconds of split brain, every few seconds
 
 
 def lose_site(lab):
-    lab.do("haproxy", "kill")
+    lab.kill_haproxy()
     for member in ("pg1", "pg2"):
-        lab.do("patroni", "kill", member)
+        lab.kill(member)
 
 
 def return_site(lab):
     for member in ("pg1", "pg2"):
-        lab.do("patroni", "start", member)
-    lab.do("haproxy", "start")
+        lab.start(member)
+    lab.start_haproxy()
 
 
 def promoted(lab, exporter, writer, before, leader):
@@ -29,7 +29,7 @@ def promoted(lab, exporter, writer, before, leader):
     since, first = time.monotonic(), writer.taken()[0].number
     timeline = truth_of_wal.writes_at(lab, leader)[0]
     lose_site(lab)
-    lab.do("patroni", "promote-cloud")
+    lab.promote_cloud()
     measured.closed(exporter, measured.SERVICE, before)
     truth_of_wal.switched_at(lab, "pgc1", timeline)
     time.sleep(5)  # for the exporter to ask for the history too
@@ -99,7 +99,7 @@ def returned(lab, exporter, writer, since):
 def fenced(lab, exporter, writer, old, before, since):
     """The old site gives way."""
     for member in ("pg1", "pg2"):
-        lab.do("patroni", "kill", member)
+        lab.kill(member)
     labs.wait(20, "no split brain is shown",
               lambda: exporter.scrape().get("ha_split_brain", **measured.SERVICE) == 0)
     time.sleep(3)

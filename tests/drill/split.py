@@ -42,13 +42,13 @@ def drill(lab, exporter):
     before, leader, heir = measured.ready(lab, exporter), lab.leader(), lab.replica()
     writer = loss.write_for(lab, 5)
     first, since = writer.taken()[0].number, time.monotonic()
-    lab.do("patroni", "stop", leader, "patroni")
+    lab.freeze(leader, "patroni")
     try:
         labs.wait(90, "both take writes", lambda: writable(lab, heir))
         time.sleep(BOTH_S)
         shown = exporter.scrape().get("ha_split_brain", **measured.SERVICE)
     finally:
-        lab.do("patroni", "cont", leader, "patroni")
+        lab.thaw(leader, "patroni")
     labs.wait(120, "one gave way", lambda: healed(lab))
     time.sleep(5)
     writer.stop()

@@ -5,6 +5,7 @@ import subprocess
 import urllib.request
 
 from rig import labs
+from rig.postgres import postgres_bin
 
 RECORD = re.compile(r"len \(rec/tot\): +\d+/ +(\d+), tx: +\d+, lsn: ([0-9A-F]+/[0-9A-F]+)")
 
@@ -24,7 +25,7 @@ def writes_at(lab, member):
 def written_end(lab, member, timeline, since):
     """Where the last valid record ends in the files of a dead member."""
     # It ends with an error, for the next record is none.
-    said = subprocess.run([lab.postgres_bin() + "/pg_waldump", "-p",
+    said = subprocess.run([postgres_bin() + "/pg_waldump", "-p",
                            f"{lab.directory}/{member}/data/pg_wal", "-t", str(timeline),
                            "-s", since], check=False, capture_output=True, text=True)
     length, position = RECORD.findall(said.stdout)[-1]

@@ -1,9 +1,9 @@
 """Set-ups on the servers of the demo (tests/lab): a Patroni cluster on two sites behind HAProxy, and Redis with ACLs."""
 import functools
 import json
-import pathlib
 
 from rig import labs
+from rig.postgres_lab import PostgresLab
 from rig.waiting import http, until
 from scene import Scene, Start, Step, add, staged
 
@@ -23,9 +23,9 @@ ETCD = ", etcd: {endpoints: [ETCD_URLS], watch: true, scope: sentinel"
 
 
 @functools.cache
-def postgres_lab() -> labs.PostgresLab:
+def postgres_lab() -> PostgresLab:
     """Starts the lab at the first call. Each set-up is a process of its own, with which the lab ends."""
-    return labs.PostgresLab()
+    return PostgresLab.temporary()
 
 
 def watched(clusters: str = TWO_SITES, here: str = ROUTES, more: str = "", refused_by: str = "") -> Start:
@@ -88,10 +88,7 @@ def patch(settings: str) -> Step:
 def rename_and_lead(_: Scene) -> None:
     """Renames the standby, which keeps its address, and switches over to it. PostgreSQL keeps running."""
     lab = postgres_lab()
-    lab.do("patroni", "kill", "pg2", "patroni")
-    config = pathlib.Path(lab.directory, "pg2/patroni.yml")
-    config.write_text(config.read_text().replace("\nname: pg2\n", "\nname: db2\n"))
-    lab.do("patroni", "start", "pg2")
+    lab.reconfigure("pg2", {"name": "db2"})
     until("db2 leads", lambda: http(lab["PG1_PATRONI_URL"] + "/switchover", "POST", {"leader": "pg1", "candidate": "db2"}), 60)
 
 

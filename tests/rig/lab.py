@@ -113,8 +113,7 @@ class Server(Host):
         remove_shared_memory(self.path("*"))
 
     def freeze(self, name: str = "") -> None:
-        processes.freeze(self.processes())
-        processes.freeze(self.processes())  # The second search finds what was forked during the first.
+        processes.freeze_all(self.processes)
 
     def thaw(self, name: str = "") -> None:
         processes.send(self.processes(), signal.SIGCONT)

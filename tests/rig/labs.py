@@ -7,11 +7,8 @@ import subprocess
 import tempfile
 import time
 
-import psycopg2
-
 from . import ROOT, redis_client
 from .machines import opening_sockets_in
-from .postgres import postgres_bin
 
 LAB = ROOT + "/tests/lab"
 
@@ -59,66 +56,9 @@ class Lab:
     def port(self, member):
         return int(self[member.upper() + "_PORT"])
 
-    def postgres_bin(self):
-        return postgres_bin()
-
     def secret(self, role):
         with open(self[role.upper() + "_PASSWORD_FILE"], encoding="utf-8") as file:
             return file.read()
-
-
-class PostgresLab(Lab):
-    script = "postgres-ha"
-    members = ("pg1", "pg2", "pgc1")
-
-    def connect(self, member, role="superuser", database="postgres"):
-        return self.session(self.port(member), role, database, application_name="drill",
-                            tcp_user_timeout=2000)
-
-    def session(self, port, role, database, **options):
-        """A new session to whatever listens there."""
-        user = self["SUPERUSER"] if role == "superuser" else self[role.upper() + "_USER"]
-        connection = psycopg2.connect(host="127.0.0.1", port=port, user=user,
-                                      password=self.secret(role), dbname=database,
-                                      connect_timeout=2, **options)
-        connection.autocommit = True
-        return connection
-
-    def ask(self, member, sql, database="postgres"):
-        """The first row."""
-        connection = self.connect(member, database=database)
-        try:
-            with connection.cursor() as cursor:
-                cursor.execute(sql)
-                return cursor.fetchone() if cursor.description else None
-        finally:
-            connection.close()
-
-    def leader(self):
-        for member in ("pg1", "pg2"):
-            try:
-                if not self.ask(member, "select pg_is_in_recovery()")[0]:
-                    return member
-            except psycopg2.Error:
-                pass
-        return None
-
-    def replica(self):
-        return "pg2" if self.leader() == "pg1" else "pg1"
-
-    def standbys(self, leader):
-        """Who streams from it."""
-        try:
-            rows = self.ask(leader, "select array_agg(application_name) from pg_stat_replication"
-                                    " where state = 'streaming'")
-        except psycopg2.Error:
-            return set()
-        return set(rows[0] or ())
-
-    def healthy(self):
-        """Whether the leader leads and both others stream from it."""
-        leader = self.leader()
-        return leader and self.standbys(leader) == set(self.members) - {leader}
 
 
 class LabOnMachines(Lab):
@@ -203,7 +143,7 @@ class Link:
     def __init__(self, port, delay_ms, *options):
         self.process = subprocess.Popen(
             [os.path.join(LAB, "tcp-proxy"), "0", str(port), "--delay-ms", str(delay_ms), *options],
-            stdout=subprocess.PIPE, text=True)
+            stdout=subprocess.PIPE, text=True, env=os.environ | {"LAB_PARENT": str(os.getpid())})
         self.port = int(self.process.stdout.readline())
 
     def close(self):

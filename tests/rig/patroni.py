@@ -1,6 +1,6 @@
-"""PostgreSQL under Patroni on machines, with etcd or Consul as its store, and HAProxy and keepalived as its route.
+"""PostgreSQL under Patroni, with etcd or Consul as its store, and HAProxy and keepalived as its route.
 
-The machines must belong to the user postgres. The programs come from PATH.
+The hosts are machines, or the servers of a lab. They must belong to the user postgres. The programs come from PATH.
 """
 import contextlib
 import json
@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, Optional, Sequence
 
 from .client import Client
+from .host import Host
 from .machines import Machine
 from .postgres import SMALL_SERVER, TRUST, Settings, create_data, postgres_bin, remove_lock_files, sql, writer
 from .proxies import VIRTUAL_ADDRESS, add_haproxy, share_address
@@ -26,16 +27,27 @@ def merged(base: Settings, changes: Settings) -> Settings:
     return result
 
 
-def start_etcd(machines: Sequence[Machine], election_timeout_seconds: float = 1, flags: Sequence[str] = ()) -> None:
-    peers = ",".join(f"{machine.name}=http://{machine.address}:2380" for machine in machines)
-    for machine in machines:
-        machine.add_service("etcd", [
-            "etcd", "--name", machine.name, "--data-dir=etcd", "--logger=zap", "--log-level=warn",
-            "--listen-client-urls=http://0.0.0.0:2379", f"--advertise-client-urls=http://{machine.address}:2379",
-            "--listen-peer-urls=http://0.0.0.0:2380", f"--initial-advertise-peer-urls=http://{machine.address}:2380",
+def request(member: Host, path: str, method: str = "GET", body: Any = None, seconds: Optional[float] = None) -> str:
+    """Sends a request to the member's Patroni."""
+    return http(f"http://{member.endpoint(8008)}{path}", method, body, seconds)
+
+
+def is_etcd_healthy(host: Host) -> bool:
+    with contextlib.suppress(OSError):
+        return "true" in http(f"http://{host.endpoint(2379)}/health")
+    return False
+
+
+def start_etcd(hosts: Sequence[Host], election_timeout_seconds: float = 1, flags: Sequence[str] = ()) -> None:
+    peers = ",".join(f"{host.name}=http://{host.endpoint(2380)}" for host in hosts)
+    for host in hosts:
+        host.add_service("etcd", [
+            "etcd", "--name", host.name, "--data-dir=etcd", "--logger=zap", "--log-level=warn",
+            f"--listen-client-urls=http://{host.listen_on(2379)}", f"--advertise-client-urls=http://{host.endpoint(2379)}",
+            f"--listen-peer-urls=http://{host.listen_on(2380)}", f"--initial-advertise-peer-urls=http://{host.endpoint(2380)}",
             f"--initial-cluster={peers}", f"--election-timeout={1000 * election_timeout_seconds:.0f}",
             f"--heartbeat-interval={200 * election_timeout_seconds:.0f}", *flags])
-    until("etcd is healthy", lambda: all("true" in http(f"http://{m.address}:2379/health") for m in machines))
+    until("etcd is healthy", lambda: all(map(is_etcd_healthy, hosts)), pause=0.2)
 
 
 def start_consul(servers: Sequence[Machine], members: Sequence[Machine], election_timeout_seconds: float) -> None:
@@ -57,19 +69,25 @@ class Cluster:
     """Each member is named as its machine, and the first one begins as the leader."""
     members: Sequence[Machine]
     store: Sequence[Machine]
+    scope: str = SCOPE
     uses_consul: bool = False
     uses_host_names: bool = False
     settings: Settings = field(default_factory=lambda: dict(SHORT_TIMEOUTS))  # Patroni's dynamic configuration.
     local_settings: dict[str, Settings] = field(default_factory=dict)  # Additions to patroni.yml, by member.
     election_timeout_seconds: float = 1  # The store's timeout. This is etcd's default, and what Consul recommends.
     proxies: Sequence[Machine] = ()  # These run HAProxy. If there are several, they share VIRTUAL_ADDRESS.
+    # HAProxy's listeners, each with its port and the request that checks a member.
+    routes: dict[str, tuple[int, str]] = field(default_factory=lambda: {"primary": (WRITE_PORT, "GET /primary")})
     check_interval_seconds: int = 3  # As in Patroni's example for HAProxy.
     backend_port: int = 5432  # Where HAProxy sends clients, which may be a pooler on each member.
     etcd_flags: Sequence[str] = ()
     programs: str = field(default_factory=postgres_bin)
 
-    def host(self, machine: Machine) -> str:
+    def host(self, machine: Host) -> str:
         return machine.name if self.uses_host_names else machine.address
+
+    def endpoint(self, machine: Host, usual_port: int) -> str:
+        return f"{self.host(machine)}:{machine.port(usual_port)}"
 
     @property
     def route_host(self) -> str:
@@ -83,7 +101,7 @@ class Cluster:
         else:
             start_etcd(self.store, self.election_timeout_seconds, self.etcd_flags)
         self.start_patroni(self.members[0])
-        until("the first member leads", lambda: http(f"http://{self.members[0].address}:8008/leader"))
+        until("the first member leads", lambda: request(self.members[0], "/leader"))
         for member in self.members[1:]:
             self.start_patroni(member)
         for proxy in self.proxies:
@@ -100,7 +118,7 @@ class Cluster:
         """Returns each member's role according to Patroni."""
         for member in self.members:
             with contextlib.suppress(OSError):
-                listed = json.loads(http(f"http://{member.address}:8008/cluster"))["members"]
+                listed = json.loads(request(member, "/cluster"))["members"]
                 return {entry["name"]: entry["role"] for entry in listed}
         return {}
 
@@ -112,16 +130,16 @@ class Cluster:
 
     def request(self, method: str, path: str, body: Settings) -> str:
         """Sends a request to the leader's Patroni."""
-        return http(f"http://{self.leader().address}:8008{path}", method, body)
+        return request(self.leader(), path, method, body)
 
     def exporter_entry(self) -> Settings:
         """Returns the entry in `clusters` that the manual of postgres-ha-exporter asks for."""
-        entry: Settings = {"name": SCOPE, "patroni": [f"http://{self.host(m)}:8008" for m in self.members],
+        entry: Settings = {"name": self.scope, "patroni": ["http://" + self.endpoint(m, 8008) for m in self.members],
                            "query_timeout": "2s"}  # All servers share a few cores.
         if self.uses_consul:
             entry["store_servers"] = [f"{self.host(server)}:8300" for server in self.store]
         else:
-            entry["etcd"] = {"endpoints": [f"http://{self.host(server)}:2379" for server in self.store]}
+            entry["etcd"] = {"endpoints": ["http://" + self.endpoint(server, 2379) for server in self.store]}
         if self.uses_consul or self.election_timeout_seconds != 1:
             entry["store_election_timeout"] = f"{self.election_timeout_seconds}s"
         if self.proxies:
@@ -138,50 +156,41 @@ class Cluster:
             return writer(self.route_host, port=WRITE_PORT, **options)
         return writer(",".join(member.address for member in self.members), **options)
 
-    def start_patroni(self, member: Machine) -> None:
+    def start_patroni(self, member: Host) -> None:
         """Starts or restarts the service "patroni" with the current settings."""
-        store = {"etcd3": {"hosts": [f"{self.host(server)}:2379" for server in self.store]}}
+        store = {"etcd3": {"hosts": [self.endpoint(server, 2379) for server in self.store]}}
         config = {
-            "scope": SCOPE,
+            "scope": self.scope,
             "name": member.name,
-            "restapi": {"listen": "0.0.0.0:8008", "connect_address": f"{self.host(member)}:8008"},
+            "restapi": {"listen": member.listen_on(8008), "connect_address": self.endpoint(member, 8008)},
             **({"consul": {"host": "127.0.0.1:8500"}} if self.uses_consul else store),
             "watchdog": {"mode": "off"},
             "bootstrap": {"dcs": merged({"postgresql": {"use_pg_rewind": True}}, self.settings)},
             "postgresql": {
-                "listen": "0.0.0.0:5432",
-                "connect_address": f"{self.host(member)}:5432",
+                "listen": member.listen_on(5432),
+                "connect_address": self.endpoint(member, 5432),
                 "data_dir": f"{member.directory}/data",
                 "bin_dir": self.programs,
                 "authentication": {"superuser": {"username": "postgres"}, "replication": {"username": "postgres"}},
                 "pg_hba": TRUST,
                 "parameters": SMALL_SERVER}}
         member.write("patroni.yml", json.dumps(merged(config, self.local_settings.get(member.name, {})), indent=1))
-        member.at_boot.append(lambda: remove_lock_files(member))
+        if isinstance(member, Machine):
+            member.at_boot.append(lambda: remove_lock_files(member))
         member.add_service("patroni", ["patroni", "patroni.yml"])
 
-    def start_proxy(self, proxy: Machine) -> None:
-        """Starts or restarts HAProxy for the current members."""
-        servers = "".join(f"  server {m.name} {m.address}:{self.backend_port} check port 8008\n" for m in self.members)
-        add_haproxy(proxy, f"""
-defaults
-  mode tcp
-  retries 2
-  timeout client 30m
-  timeout server 30m
-  timeout connect 4s
-  timeout check 5s
-listen stats
-  mode http
-  bind :7000
-  stats enable
-  stats uri /
-  stats show-legends
-listen primary
-  bind :{WRITE_PORT}
-  option httpchk GET /primary
-  default-server inter {self.check_interval_seconds}s fall 3 rise 2 on-marked-down shutdown-sessions
-{servers}""")
+    def start_proxy(self, proxy: Host, global_lines: Sequence[str] = (), defaults: Sequence[str] = ("retries 2",),
+                    stats: Sequence[str] = ("bind :7000", "stats show-legends")) -> None:
+        """Starts or restarts HAProxy for the current members, with these further lines in its sections."""
+        servers = [f"server {m.name} {m.endpoint(self.backend_port)} check port {m.port(8008)}" for m in self.members]
+        checks = f"default-server inter {self.check_interval_seconds}s fall 3 rise 2 on-marked-down shutdown-sessions"
+        sections = [["", *global_lines],
+                    ["defaults", "mode tcp", "timeout client 30m", "timeout server 30m", "timeout connect 4s", "timeout check 5s",
+                     *defaults],
+                    ["listen stats", "mode http", "stats enable", "stats uri /", *stats]]
+        for name, (port, request) in self.routes.items():
+            sections.append(["listen " + name, "bind " + proxy.listen_on(port), "option httpchk " + request, checks, *servers])
+        add_haproxy(proxy, "".join("\n  ".join(lines) + "\n" for lines in sections))
 
     def _create_data(self) -> None:
         """A copy of the stopped first member is much cheaper than a base backup."""

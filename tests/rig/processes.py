@@ -8,10 +8,10 @@ from typing import Callable, Optional, Sequence
 from .waiting import until
 
 
-def find(test: Callable[[int], object]) -> list[int]:
+def find(test: Callable[[int], object], among: Optional[Sequence[int]] = None) -> list[int]:
     """Returns the other processes that pass the test. An OSError means that one has ended or belongs to another user."""
     found = []
-    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))) if among is None else among:
         with suppress(OSError):
             if pid != os.getpid() and test(pid):
                 found.append(pid)
@@ -68,6 +68,12 @@ def freeze(pids: Sequence[int]) -> None:
         raise RuntimeError("nothing to freeze")
     send(pids, signal.SIGSTOP)
     until(f"the processes {pids} freeze", lambda: state(pids) != "alive", 5, pause=0.02)
+
+
+def freeze_all(search: Callable[[], Sequence[int]]) -> None:
+    """The second search finds those that were forked during the first."""
+    freeze(search())
+    freeze(search())
 
 
 @dataclass

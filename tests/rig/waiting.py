@@ -39,11 +39,11 @@ def without_proxy() -> Any:
     return urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-def http(url: str, method: str = "GET", body: Any = None, seconds: float = 3) -> str:
+def http(url: str, method: str = "GET", body: Any = None, seconds: Optional[float] = None) -> str:
     """Returns the response, or raises OSError. A request with a body changes something, and may take a minute."""
     from urllib.request import Request
     request = Request(url, None if body is None else json.dumps(body).encode(), method=method)
-    with without_proxy().open(request, timeout=seconds if body is None else 60) as response:
+    with without_proxy().open(request, timeout=seconds or (3 if body is None else 60)) as response:
         return response.read().decode()
 
 
