@@ -172,6 +172,10 @@ kills() {
   fault etcd kill "$a" 1
   eventually 20 "a: two of three etcd members are enough" leader_is "$a" pg2
   fault etcd start "$a" 1
+  LAB_READ_CHECK=/read-only fault haproxy up "$a"
+  fault haproxy wait "$a"
+  check "a: with /read-only the read port leads to both members" \
+    answers 2 eval "'$lab/haproxy' status '$a' | grep -c 'replicas pg. UP'"
 }
 
 segments() { sed -sn 7p "$1"/*/data/postmaster.pid | awk '{ print $2 }'; }

@@ -49,8 +49,12 @@ class PostgresLab(Lab):
 
     def cluster(self, scope: str = SCOPE) -> Cluster:
         members = [self.member(name) for name in MEMBERS if SCOPES[name] == scope]
-        return Cluster(members, [self.etcd(number) for number in ETCD_MEMBERS], scope,
-                       routes={"primary": (WRITE_PORT, "OPTIONS /primary"), "replicas": (READ_PORT, "OPTIONS /replica")})
+        routes = {"primary": (WRITE_PORT, "OPTIONS /primary"), "replicas": (READ_PORT, "OPTIONS " + self._read_check)}
+        return Cluster(members, [self.etcd(number) for number in ETCD_MEMBERS], scope, routes=routes)
+
+    @property
+    def _read_check(self) -> str:
+        return self.option("READ_CHECK") or "/replica"
 
     def _with_ports(self, server: Server, like: str = "") -> Server:
         server.ports = {usual: self.port(name) for usual, name in PORTS[like or server.name].items()}
@@ -269,6 +273,8 @@ class PostgresLab(Lab):
         proxy = self.haproxy()
         os.chmod(proxy.directory, 0o755)
         self.publish(HAPROXY_SOCKET=proxy.path("stats.sock"), HAPROXY_STATS_URL=f"http://{proxy.endpoint(7000)}/")
+        if self.option("READ_CHECK"):
+            self.publish(READ_CHECK=self._read_check)
         socket = f"stats socket {self['HAPROXY_SOCKET']} mode 666 level operator"
         self._add_haproxy(proxy, {proxy.address, self.address_of(1)}, socket, "stats timeout 30s")
         wait("the route to the primary works", lambda: self._is_routed("primary"), 30)
@@ -310,4 +316,5 @@ class PostgresLab(Lab):
         """A server is up until its first check, so that check must have succeeded, too."""
         checks = [row["check_status"].lstrip("* ") for row in self._statistics(address)
                   if row["# pxname"] == listener and row["svname"] in MEMBERS and row["status"].startswith("UP")]
-        return checks == ["L7OK"]
+        has_both_members = listener == "replicas" and self._read_check == "/read-only"
+        return checks == ["L7OK"] * (2 if has_both_members else 1)
