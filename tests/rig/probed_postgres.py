@@ -16,17 +16,6 @@ SETTINGS = {"shared_buffers": "16MB", "wal_level": "logical", "max_slot_wal_keep
             "archive_command": "true"}
 
 
-class Lab(labs.Lab):
-    script = "servers"
-
-    def new_port(self):
-        name = f"FREE{len(self.values)}"
-        self.do("servers", "reserve", name)
-        with open(self.directory + "/lab.env", encoding="utf-8") as lines:
-            self.values = dict(line.rstrip("\n").split("=", 1) for line in lines)
-        return self.port(name)
-
-
 class Server(Postgres):
     """A primary with the role `monitor`, which has pg_monitor, or a standby of `upstream` with a replication slot."""
 
