@@ -36,7 +36,12 @@ void PendingAttempts::Recovered(const Corroboration& others, Instant at, bool sa
 Tri PendingAttempts::IsOwnTrouble(const Entry& entry, const Corroboration& others, Instant now, bool flush) const {
   if (!entry.unanswered) return false;
   if (others.unlisted) return true;
-  if (others.observers == 0 || others.unreachable || (entry.refused && others.disconnected)) return false;
+  if (others.unreachable || (entry.refused && others.disconnected)) return false;
+  if (others.observers == 0) {
+    // Whatever slows the master may slow the Sentinels too, so their silence is no reason to judge it sooner.
+    const bool may_be_slow = !entry.refused && !flush && !down_since_ && now - entry.polled < kSlowResponse;
+    return may_be_slow ? Tri() : Tri(false);
+  }
   const bool outage_continues = down_since_ && others.last_response <= down_since_;
   if (outage_continues) return false;
   const bool responded_since = others.last_response > entry.polled;

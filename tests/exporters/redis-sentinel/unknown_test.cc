@@ -78,9 +78,23 @@ TEST(Unknown, BlockedPathIsNotAnOutage) {
     FromTheStart alone;
     alone.Live(0, Answered(MasterInfo()));
     for (auto& s : {kS1, kS2, kS3}) alone.Step(SentinelFailed(10, 10.05, s));
-    for (double t = 10.1; t < 12; t += 0.5) alone.Step({{"redis " + k1, At(t), At(t + 0.1)}, Failed(status)});
+    for (double t = 10.1; t < 13; t += 0.5) alone.Step({{"redis " + k1, At(t), At(t + 0.1)}, Failed(status)});
     // An exporter that has no route and reaches no server is itself cut off.
     EXPECT_EQ(alone.Value("ha_service_up") == 0, status != kNoRoute) << status;
+  }
+}
+
+// On an overloaded machine, the polls of the Sentinels time out together with those of the master.
+TEST(Unknown, ABriefSilenceIsNoOutageWithoutObserversEither) {
+  for (int timeouts : {3, 4}) {
+    FromTheStart c;
+    c.Live(0, Answered(MasterInfo()));
+    for (auto& s : {kS1, kS2, kS3}) c.Step(SentinelFailed(10, 10.5, s));
+    double t = 10.1;
+    for (int i = 0; i < timeouts; ++i, t += 0.55) c.Step(NodeFailed(t, t + 0.5, k1, kTimeout));
+    c.Step({{"redis " + k1, At(t), At(t + 0.01)}, Answered(MasterInfo())});
+    EXPECT_EQ(c.Value("ha_short_failures_total"), timeouts == 3);
+    EXPECT_EQ(c.Value("ha_outages_total"), timeouts == 4);
   }
 }
 
