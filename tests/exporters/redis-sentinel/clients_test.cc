@@ -8,8 +8,10 @@
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/answer_error.h"
+#include "exporters/redis-sentinel/eyes/client_eyes.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "tests/exporters/redis-sentinel/course.h"
+#include "tests/exporters/redis-sentinel/fake_redis.h"
 
 namespace clients_test {
 
@@ -207,6 +209,25 @@ TEST_F(Clients, ACertificateThatOnlyTheExporterDistrustsIsNoFailureOfTheApplicat
   Run(10, [&] { Post(RouteLook{"mymaster", untrusted, untrusted}); });
   EXPECT_EQ(Status().now.grade, Grade::kUnknown);
   EXPECT_EQ(Value("ha_outages_total", "redis_rw"), 0);
+}
+
+TEST(NewClient, ConnectsOnlyWhileTheServerRespondsToPolls) {
+  Peer server([](const Socket& s) {
+    if (HeardCommand(s, {"INFO", "clients"})) Say(s, Bulk("connected_clients:1\r\n"));
+  });
+  RedisConnectionOptions options;
+  options.stream = {"127.0.0.1", server.port(), {}};
+  auto board = std::make_shared<DeploymentBoard>(Deployment(WithoutSentinel({k1})), kDeploymentRenderer);
+  NewClientEye eye(board, k1, options);
+  auto look = [&] { return eye.Look(Deadline::In(std::chrono::minutes(1))); };
+  auto poll = [&](const NodeLook& result) { board->Post({{"redis", Clock::now(), Clock::now()}, result}); };
+  EXPECT_FALSE(look().tried);
+  poll({k1, kTimeout, std::nullopt});
+  EXPECT_FALSE(look().tried);
+  poll({k1, absl::OkStatus(), MasterInfo()});
+  const Next next = look();
+  EXPECT_TRUE(next.tried);
+  EXPECT_EQ(next.status, absl::OkStatus());
 }
 
 class FullMemory : public Clients {
