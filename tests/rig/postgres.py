@@ -101,9 +101,14 @@ def writer(host: str, persistent: bool = True, statement: str = "insert into wri
     return Client(write, lambda: [row[0] for row in sql(host, "select number from writes", **where)], interval_seconds)
 
 
-def initdb(host: Host, programs: str, directory: str = "data", encoding: str = "UTF8") -> None:
+def initdb(host: Host, programs: str, directory: str = "data", encoding: str = "UTF8", options: Sequence[str] = ()) -> None:
     host.run(programs + "/initdb", "--no-sync", "--wal-segsize=1", "--username=postgres", "--locale=C", "--encoding=" + encoding,
-             directory)
+             *options, directory)
+
+
+def add_postgres(host: Host, programs: str, *options: str) -> None:
+    """Starts or restarts the service "postgres" on the directory "data"."""
+    host.add_service("postgres", [programs + "/postgres", "-D", "data", *options], signal.SIGINT)
 
 
 def create_data(host: Host, programs: str, encoding: str = "UTF8") -> None:
@@ -155,7 +160,7 @@ class Postgres:
         self.host.write("data/pg_hba.conf", "\n".join(hba) + "\n")
 
     def start(self) -> None:
-        self.host.add_service("postgres", [self.programs + "/postgres", "-D", "data"], signal.SIGINT)
+        add_postgres(self.host, self.programs)
         # SHOW takes no snapshot, so it also works on a standby whose default isolation level is serializable.
         until(self.name + " accepts connections", lambda: self.sql("show port"), 120, pause=0.2)
 

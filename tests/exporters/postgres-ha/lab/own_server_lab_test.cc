@@ -19,11 +19,10 @@ cd /
 mount -t tmpfs -o size=72m tmpfs "$1"
 mkdir "$1/data"
 mount -t tmpfs -o size=64m tmpfs "$1/data"
-chown postgres "$1" "$1/data"
+chown postgres "$1"
 head -c 4M /dev/zero >"$1/data/ballast"
-bin=$(ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
+bin=$("$5" "$1/data/own" --waldir="$1/wal")
 as=(setpriv --reuid postgres --regid "$(id -g postgres)" --clear-groups)
-"${as[@]}" "$bin/initdb" -D "$1/data/own" -X "$1/wal" --no-sync --wal-segsize=1 -A trust -U postgres
 echo "create role $4 login in role pg_monitor" | "${as[@]}" "$bin/postgres" --single -D "$1/data/own" postgres
 version=$("$bin/postgres" -V | sed 's/[^0-9]*\([0-9]*\).*/\1/')
 ((version < 16)) || echo 'reserved_connections = 10' >>"$1/data/own/postgresql.conf"
@@ -38,7 +37,7 @@ class OwnServer {
   explicit OwnServer(const std::string& role)
       : port_(Listen("127.0.0.1", 0, 1).port),
         process_({"unshare", "--mount", "bash", "-c", kStart, "start", directory_ / "", std::to_string(port_), role,
-                  Lab::The()["EXPORTER_USER"]}) {
+                  Lab::The()["EXPORTER_USER"], LabTool("create-postgres")}) {
     EXPECT_TRUE(ServerEventually(60, "it answers", [&] { return Ask("select 1") == "1"; })) << process_.Output();
   }
   ~OwnServer() {

@@ -13,7 +13,6 @@ namespace promotion_lab_test {
 // In `stray`, the old primary has gone on instead, to 1,000 rows, so timeline 2 is a dead end. In `second`, timeline 2
 // is the real one, and a test restore of the base backup has added timeline 3. pgBackRest has the same WAL as `stray`.
 constexpr char kHistory[] = R"sh(
-bin=$(ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
 export PGHOST=$PWD PGDATABASE=postgres PGBACKREST_CONFIG=$PWD/pgbackrest.conf
 trap 'for data in old new test; do $bin/pg_ctl -s -D $data -m immediate stop 2>/dev/null || true; done' EXIT
 sql() { psql -XAtq -v ON_ERROR_STOP=1 -p "$@"; }
@@ -30,7 +29,6 @@ mkdir archive
 printf '%s\n' '[global]' repo1-{path=$PWD/repository,bundle=y,retention-full=2} lock-path=$PWD/lock start-fast=y \
   log-level-{file,console}=off compress-type=lz4 '[orders]' pg1-{path=$PWD/old,socket-path=$PWD,port=1,user=postgres} \
   >pgbackrest.conf
-$bin/initdb -D old -U postgres -A trust --wal-segsize=1 --no-sync >/dev/null
 printf '%s\n' "listen_addresses = ''" "unix_socket_directories = '$PWD'" fsync=off autovacuum=off archive_mode=on \
   "archive_command = 'cp %p $PWD/archive/%f && pgbackrest --stanza=orders --pg1-path=\$PWD archive-push %p'" \
   >>old/postgresql.conf
@@ -67,7 +65,10 @@ class PromotionLab : public RestoreDrillLab {
     base_ = production.directory() + "/promotion";
     std::filesystem::create_directory(base_);
     std::filesystem::permissions(base_, std::filesystem::perms::all);
-    production.Run("production", "run", {"cd " + base_ + kHistory});
+    const Finished created =
+        RunCommand({LabTool("create-postgres"), base_ + "/old"}, Deadline::In(std::chrono::seconds(120)));
+    ASSERT_EQ(created.code, 0) << created.output;
+    production.Run("production", "run", {"cd " + base_ + "; bin=" + created.output + kHistory});
   }
   static std::string Noted(const std::string& name) { return ReadText(base_ + "/" + name); }
   static std::string Time(const std::string& name) { return "@" + std::to_string(std::stoll(Noted(name))); }
