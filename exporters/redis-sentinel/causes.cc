@@ -55,8 +55,8 @@ constexpr Cause kRouteToOtherMaster{"route_to_other_master",
                                     "it sends clients to a server other than the master, where their writes are lost",
                                     "Remove that server from the proxy or Service.", kWriteRouteDown};
 
-constexpr Cause kRejectsExporter{"refuses_exporter", "it rejects the exporter's login or command",
-                                 "Correct the exporter's user or password for Redis.", kNobodyLooking};
+constexpr Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's login or command",
+                                  "Correct the exporter's user or password for Redis.", kNobodyLooking};
 constexpr Cause kPathBlocked{
     "way_closed",
     "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout", "",

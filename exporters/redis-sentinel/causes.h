@@ -18,7 +18,7 @@ extern const Cause kNewClientUnchecked;
 // The address that clients use is broken.
 extern const Cause kRouteRefused, kRouteSilent, kRouteRejects, kRouteToReplica, kRouteToOtherMaster;
 // The state of the master is unknown.
-extern const Cause kRejectsExporter, kPathBlocked, kUnclear, kUnfamiliarErrors, kClusterMode;
+extern const Cause kExporterRejected, kPathBlocked, kUnclear, kUnfamiliarErrors, kClusterMode;
 // Another node accepts writes.
 extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 // A node is degraded while the master is up.

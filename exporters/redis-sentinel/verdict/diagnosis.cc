@@ -21,7 +21,7 @@ constexpr int kRepeated = 3;
 // Why a node that responds does not let the exporter in, or null.
 const Cause* WhyRejected(const absl::Status& status) {
   if (CodeOf(ErrorReplyOf(status)) == "DENIED") return &kProtectedMode;
-  return absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status) ? &kRejectsExporter : nullptr;
+  return absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status) ? &kExporterRejected : nullptr;
 }
 
 // The announced master, or null if it has not been polled yet.
@@ -57,7 +57,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (IsForeign(nodes.all, name)) return &kForeignServer;
   if (const Cause* cause = node.last ? CauseForAllClients(node.last->status) : nullptr) return cause;
   if (const Cause* cause = node.last ? WhyRejected(node.last->status) : nullptr)
-    return absl::IsUnauthenticated(node.last->status) && cause == &kRejectsExporter && IsDownForSentinels(set, name)
+    return absl::IsUnauthenticated(node.last->status) && cause == &kExporterRejected && IsDownForSentinels(set, name)
                ? &kOtherPassword
                : cause;
   if (node.last && IsBusy(node.last->status)) return &kBusy;
