@@ -160,11 +160,11 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   return look;
 }
 
-Next DnsEye::Look(const Deadline& deadline) {
-  const Instant begin = board_->Begin(eye_, deadline);
-  board_->With([&](const Piholes& piholes) {
-    Learn(piholes.listed(pihole_, begin), begin);
-    api_tells_ = piholes.tells_cache(pihole_, begin);
+Next DnsEye::Look(const Deadline& due) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
+  board_->With([&, now = begin](const Piholes& piholes) {
+    Learn(piholes.listed(pihole_, now), now);
+    api_tells_ = piholes.tells_cache(pihole_, now);
   });
   DnsLook look = Ask(deadline, begin);
   absl::Status status = look.status;

@@ -59,7 +59,7 @@ class DnsEye : public Collector {
   DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServer server,
          const std::vector<ProbeOptions>& probes, Duration interval, Duration counters_interval,
          AskFunction ask = AskDnsTogether);
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
   // Takes in what the API found on the lists.
   void Learn(std::shared_ptr<const ListedAnswer> found, Instant now) { names_.Learn(std::move(found), now); }

@@ -12,9 +12,9 @@ constexpr Duration kConfirmFailureAfter = 30s;
 
 }  // namespace
 
-Next PublicEye::Look(const Deadline& deadline) {
+Next PublicEye::Look(const Deadline& due) {
   const std::string eye = "site " + site_ + " " + address_;
-  const Instant begin = board_->Begin(eye, deadline);
+  const auto [begin, deadline] = BeginPoll(*board_, eye, due);
   auto response = endpoint_->Poll(eye, deadline);
   const Instant next = endpoint_->RetryAt().value_or(schedule_.After(begin, interval_));
   if (!response || response->pending) {

@@ -68,7 +68,7 @@ class PublicEye : public Collector {
         address_(std::move(address)),
         interval_(interval),
         endpoint_(std::move(endpoint)) {}
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
  private:
   const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
@@ -91,7 +91,7 @@ class PathEye : public Collector {
         check_(std::move(check)),
         sites_(std::move(sites)),
         network_(std::move(network)) {}
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
  private:
   DnsResult Resolve(const Deadline& deadline);

@@ -18,9 +18,9 @@ constexpr Duration kClockRetryInterval = 1min;
 
 }  // namespace
 
-Next AnchorEye::Look(const Deadline& deadline) {
+Next AnchorEye::Look(const Deadline& due) {
   const std::string eye = "anchor " + check_.name;
-  const Instant begin = board_->Begin(eye, deadline);
+  const auto [begin, deadline] = BeginPoll(*board_, eye, due);
   const CheckResult result = Try(check_, network_, deadline);
   const PollOutcome outcome = OutcomeOf(result.reason);
   // An error response or a refused connection proves the network as well as a success does.

@@ -20,7 +20,7 @@ class AnchorEye : public Collector {
       : board_(std::move(board)), check_(std::move(check)), network_(std::move(network)) {
     network_.ignores_name = true;  // DNS fails together with the network, and only the address can then prove that.
   }
-  Next Look(const Deadline& deadline) override;
+  Next Look(const Deadline& due) override;
 
  private:
   const std::shared_ptr<EyeBoard<SiteEvidence>> board_;

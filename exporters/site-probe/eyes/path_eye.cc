@@ -186,9 +186,9 @@ Instant PathEye::NextPoll(const DnsResult& dns, Instant begin) const {
   return begin + std::max<Duration>(1s, 2 * check_.interval / 3);  // 1.5 times the normal rate.
 }
 
-Next PathEye::Look(const Deadline& deadline) {
+Next PathEye::Look(const Deadline& due) {
   const std::string eye = "path " + resolver_;
-  const Instant called = board_->Begin(eye, deadline);
+  const auto [called, deadline] = BeginPoll(*board_, eye, due);
   Instant begin = called;
   PathLook look{resolver_, Resolve(deadline), "", std::nullopt};
   look.destination = DestinationOf(look.dns, sites_);

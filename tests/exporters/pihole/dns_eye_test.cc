@@ -152,6 +152,21 @@ TEST(PiholeDnsEye, ALookKeepsToItsDeadline) {
   EXPECT_LT(Clock::now() - begin, 1500ms);
 }
 
+// Each poll seems to have waited 20 s for the board's lock.
+struct BusyBoard : PiholesBoard {
+  using PiholesBoard::PiholesBoard;
+  Instant Begin(const std::string&, const Deadline&) override { return Clock::now() - 20s; }
+};
+
+TEST(PiholeDnsEye, WaitingForTheBoardIsNoTimeout) {
+  FakePihole fake;
+  const PiholesOptions options = DnsWatch(fake).options;
+  DnsEye eye(std::make_shared<BusyBoard>(Piholes(options), PiholesRenderer()), "pi", options.piholes[0].dns,
+             options.probes, options.intervals.dns, options.intervals.chaos);
+  const absl::Status status = eye.Look(Deadline::In(-1s)).status;
+  EXPECT_TRUE(status.ok()) << status;
+}
+
 // One that must pass over TCP, too, is down while it is silent over UDP, though TCP was not asked.
 TEST(PiholeDnsEye, SilenceIsAFailureOfWhatIsMandatoryOverTcp) {
   FakePihole fake;

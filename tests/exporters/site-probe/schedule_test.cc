@@ -79,6 +79,20 @@ TEST(ProviderWatch, OneOldFailureDoesNotMakeAFailoverOverdue) {
   }
 }
 
+// Each poll seems to have waited 20 s for the board's lock.
+struct BusyBoard : RecordingBoard {
+  Instant Begin(const std::string&, const Deadline&) override { return Clock::now() - 20s; }
+};
+
+TEST(PublicEye, WaitingForTheBoardIsNoTimeout) {
+  Peer server(Responds(HttpResponse(200)));
+  const auto board = std::make_shared<BusyBoard>();
+  const auto endpoint = std::make_shared<SharedEndpoint>(CheckOptions{"public", CheckAt(server), 5s, 40s});
+  PublicEye(board, "home", "127.0.0.1", 5s, endpoint).Look(Deadline::In(-1s));
+  ASSERT_EQ(board->posted.size(), 1u);
+  EXPECT_TRUE(std::get<CheckLook>(board->posted[0].observation).result.passed());
+}
+
 // A lost packet must not count for five minutes, and a check that fails occasionally must not run more often.
 TEST(CheckEye, ConfirmsAFailureEarlyAndSkipsTheNextPoll) {
   bool works = true;
