@@ -37,7 +37,7 @@ class Truth:
             self.clients.append(redis_truth.Client(lab, int(old[1])))
         elif name != "redis-failover":
             self.clients.append(redis_truth.Client(lab, fixed=old))
-        self.roles = [redis_truth.Roles(lab, node) for node in labs.RedisLab.nodes]
+        self.roles = [redis_truth.Roles(lab, node) for node in lab.nodes]
         for client in self.clients:
             labs.wait(10, "keys are written", client.taken)
 

@@ -3,7 +3,7 @@ import contextlib
 import itertools
 import time
 
-from rig import client, labs
+from rig import client
 
 EVERY_S = 0.02
 
@@ -35,7 +35,7 @@ class Client(Watcher):
 
     def __init__(self, lab, machine=0, fixed=None):
         self.fixed = fixed
-        self.sentinels = list(labs.RedisLab.sentinels)
+        self.sentinels = list(lab.sentinels)
         if machine:  # its own Sentinel first
             self.sentinels.sort(key=lambda s: s[1] != str(machine))
         self.key = f"drill:{time.monotonic_ns()}:{machine}{fixed}:"
@@ -44,11 +44,7 @@ class Client(Watcher):
     def master(self):
         for sentinel in list(self.sentinels):
             with contextlib.suppress(OSError):
-                connection = self.lab.connect(sentinel, self.machine)
-                host, port = connection.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
-                connection.close()
-                return next(n for n in labs.RedisLab.nodes
-                            if self.lab.address(n) == (host, int(port)))
+                return self.lab.master_according_to(sentinel, self.machine)
             self.sentinels.append(self.sentinels.pop(0))
         raise ConnectionError("no Sentinel answers")
 

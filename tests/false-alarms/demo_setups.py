@@ -2,8 +2,8 @@
 import functools
 import json
 
-from rig import labs
 from rig.postgres_lab import PostgresLab
+from rig.redis_lab import RedisLab
 from rig.waiting import http, until
 from scene import Scene, Start, Step, add, staged
 
@@ -132,8 +132,8 @@ add(
 def demo(more: str = "", password: str = "REDIS") -> Start:
     """Starts the demo's Redis servers, with an application that writes and with the rights that the manual lists."""
     def start(_: Scene) -> str:
-        lab = labs.RedisLab()
-        lab.do("redis", "write")
+        lab = RedisLab.temporary()
+        lab.start_writer()
         user = f"{{user: {lab['EXPORTER_USER']}, password_file: "
         return (f"deployments:\n  - name: shop\n    sentinels: ['{lab.name('s1')}']\n"
                 f"    sentinel_auth: {user}{lab['SENTINEL_EXPORTER_PASSWORD_FILE']}}}\n"

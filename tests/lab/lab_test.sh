@@ -221,7 +221,8 @@ redis_hears() {
 redis_rights_as_documented() {
   local text
   text=$(sed 's/ *#.*//' "$lab/../../exporters/redis-sentinel/README.md" | tr -s ' \n' ' ')
-  . "$lab/redis.sh" && [[ $text == *"$exporter_of_nodes "* && $text == *"$exporter_of_sentinels "* ]]
+  PYTHONPATH=$lab/.. /usr/bin/python3 -Bc 'import sys; from rig.redis_lab import USERS
+sys.exit(any(users["exporter"] + " " not in sys.argv[1] for users in USERS.values()))' "$text"
 }
 
 redis_users() {

@@ -1,4 +1,5 @@
 """A certificate authority for the servers of a network."""
+import math
 from typing import NamedTuple, Sequence
 
 from .host import Host
@@ -28,9 +29,10 @@ class Authority:
         A negative time gives a certificate that has expired.
         """
         subjects = [("IP:" if name[0].isdigit() else "DNS:") + name for name in names or (server.name, server.address)]
-        days = max(0, expires_in_seconds // DAY_SECONDS) + 1
-        issued_earlier = ("faketime", "-f", f"{expires_in_seconds - days * DAY_SECONDS:+d}")
-        self._host.run(*issued_earlier, *NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + server.name,
+        days = max(1, math.ceil(expires_in_seconds / DAY_SECONDS))
+        shift_seconds = expires_in_seconds - days * DAY_SECONDS  # openssl takes only whole days from now.
+        shifted = ("faketime", "-f", f"{shift_seconds:+d}") if shift_seconds else ()
+        self._host.run(*shifted, *NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + server.name,
                        "-addext", "subjectAltName=" + ",".join(subjects), "-addext", "basicConstraints=CA:FALSE",
                        "-CA", self.file, "-CAkey", self._key, "-keyout", "issued.key", "-out", "issued.crt")
         certificate, key = self._host.read("issued.crt"), self._host.read("issued.key")

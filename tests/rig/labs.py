@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import time
 
-from . import ROOT, redis_client
+from . import ROOT
 from .machines import opening_sockets_in
 
 LAB = ROOT + "/tests/lab"
@@ -71,35 +71,6 @@ class LabOnMachines(Lab):
     def machine(self, number):
         """What this thread opens is opened there."""
         return opening_sockets_in(self[f"MACHINE{number}"]) if self["MACHINES"] else contextlib.nullcontext()
-
-
-class RedisLab(LabOnMachines):
-    """Three nodes and three Sentinels."""
-
-    script = "redis"
-    nodes, sentinels = ("r1", "r2", "r3"), ("s1", "s2", "s3")
-
-    def address(self, server):
-        return self["HOST" + server[1]], self.port(server)
-
-    def name(self, server):
-        """As the exporter calls it."""
-        return "{}:{}".format(*self.address(server))
-
-    def connect(self, server, machine=0, timeout_s=0.15):
-        role = "sentinel_app" if server[0] == "s" else "redis_app"
-        with self.machine(machine):
-            return redis_client.Connection(self.address(server), self["APP_USER"],
-                                           self.secret(role), timeout_s)
-
-    def master(self):
-        """Whom the Sentinels of the observer's side send clients to."""
-        for sentinel in self.sentinels:
-            with contextlib.suppress(OSError):
-                connection = self.connect(sentinel)
-                host, port = connection.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
-                return next(n for n in self.nodes if self.address(n) == (host, int(port)))
-        return None
 
 
 class PiholeLab(Lab):

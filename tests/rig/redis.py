@@ -5,7 +5,7 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Any, Callable, Optional, Sequence
 
-from .certificates import Authority
+from .certificates import Authority, Certificate
 from .client import INTERVAL_SECONDS, Client
 from .host import Host
 from .machines import Machine
@@ -68,7 +68,16 @@ def add_sentinel(machine: Host, *lines: str, program: str = "redis-server", serv
     """Starts a Sentinel, or restarts it with these lines."""
     path = machine.write(service + ".conf", "\n".join(["protected-mode no", *lines]) + "\n")
     # In a session of its own it is scheduled promptly, as on a real machine. Delays of 100 ms cause split votes.
-    machine.add_service(service, ["setsid", program, path, "--sentinel"])
+    own_session = ["setsid"] if isinstance(machine, Machine) else []
+    machine.add_service(service, [*own_session, program, path, "--sentinel"])
+
+
+def listening_lines(port: int, certificate: Optional[Certificate], verifies_clients: bool = False) -> list[str]:
+    """With a certificate, the server accepts only TLS."""
+    if not certificate:
+        return [f"port {port}"]
+    return ["port 0", f"tls-port {port}", f"tls-cert-file {certificate.file}", f"tls-key-file {certificate.key}",
+            f"tls-ca-cert-file {certificate.ca}", f"tls-auth-clients {'yes' if verifies_clients else 'no'}", "tls-replication yes"]
 
 
 def monitor_lines(name: str, host: str, port: int, quorum: int = 2, **settings: object) -> list[str]:
@@ -190,11 +199,8 @@ class RedisDeployment:
 
     def _access_lines(self, machine: Machine, port: int, login_at_master: str) -> list[str]:
         lines = [f"requirepass {PASSWORD}", login_at_master] if self.settings.password else []
-        if not self.settings.authority:
-            return [f"port {port}", *lines]
-        certificate = self.settings.authority.issue(machine)
-        return ["port 0", f"tls-port {port}", f"tls-cert-file {certificate.file}", f"tls-key-file {certificate.key}",
-                f"tls-ca-cert-file {certificate.ca}", "tls-auth-clients no", "tls-replication yes", *lines]
+        certificate = self.settings.authority.issue(machine) if self.settings.authority else None
+        return [*listening_lines(port, certificate), *lines]
 
     def _is_replicating(self, machine: Machine) -> bool:
         return "connected" in self.ask(machine, "ROLE")  # INFO may have been renamed.
