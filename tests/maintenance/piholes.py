@@ -4,7 +4,7 @@ from typing import Any, Iterator
 
 from rig.client import Client
 from rig.name_servers import resolving_client
-from rig.piholes import Pihole
+from rig.piholes import Pihole, await_start
 from service import CLIENT_INTERVAL_S, Outage, Server, Service, frozen, on, stopped
 
 
@@ -47,7 +47,7 @@ class Piholes(Service):
         for pihole in self.shuffled(self.piholes):
             with stopped([(pihole.machine, "pihole")]):
                 self.pause(0, 15)
-            pihole.await_start()
+            await_start(pihole.machine)
             self.pause(1, 20)
 
     def rolling_reboot(self) -> None:
@@ -56,7 +56,7 @@ class Piholes(Service):
             self.pause(20, 65)
             self.pause(0, 3)
             pihole.machine.boot()
-            pihole.await_start()
+            await_start(pihole.machine)
             self.pause(1, 20)
 
     def restart_all(self) -> None:
@@ -65,7 +65,7 @@ class Piholes(Service):
             with self.all_left_stopped():
                 self.pause(2, 30)
             for pihole in self.piholes:
-                pihole.await_start()
+                await_start(pihole.machine)
             self.pause(5, 30)
 
     def gravity_update(self) -> None:

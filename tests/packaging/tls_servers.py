@@ -11,6 +11,7 @@ from rig import labs
 from rig.certificates import Authority
 from rig.host import Host
 from rig.name_servers import add_dnsmasq
+from rig.pihole_lab import PiholeLab
 from rig.postgres import Postgres, tls_settings
 from rig.proxies import add_haproxy
 from rig.redis import RedisDeployment, Settings
@@ -35,7 +36,7 @@ def listens(port):
 
 class TlsServers(contextlib.ExitStack):
     def start(self):
-        self.pihole = self.enter_context(labs.PiholeLab("--count", "1"))
+        self.pihole = self.enter_context(PiholeLab.temporary("--count", "1"))
         self.s3 = self.enter_context(S3Lab())
         self.host = Host(NAME, "127.0.0.1", self.pihole.files + "/tls", "postgres")
         front = Host("front", NAME_SERVER, self.pihole.files + "/front")

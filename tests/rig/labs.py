@@ -1,6 +1,5 @@
 """The labs of real servers (tests/lab/SCRIPT), for drills and benches."""
 import contextlib
-import json
 import os
 import shutil
 import subprocess
@@ -71,19 +70,6 @@ class LabOnMachines(Lab):
     def machine(self, number):
         """What this thread opens is opened there."""
         return opening_sockets_in(self[f"MACHINE{number}"]) if self["MACHINES"] else contextlib.nullcontext()
-
-
-class PiholeLab(Lab):
-    """Three fake Pi-holes, each with a password."""
-
-    script = "pihole"
-    piholes = ("pihole1", "pihole2", "pihole3")
-
-    def of(self, name, key):
-        return self[f"{name.upper()}_{key}"]
-
-    def counts(self, name):
-        return json.loads(self.do("pihole", "counts", name))
 
 
 class SiteLab(LabOnMachines):

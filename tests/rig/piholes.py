@@ -6,16 +6,25 @@ from . import ROOT
 from .host import Host
 from .waiting import http, until
 
-CONTROL_PORT = 8099
+PORTS = {"DNS": 53, "HTTP": 80, "HTTPS": 443, "CONTROL": 8099}
 
 
 def tell(machine: Host, **switches: Any) -> dict[str, Any]:
     """Changes switches of the machine's Pi-hole now, and returns all of them."""
-    return json.loads(http(f"http://{machine.address}:{CONTROL_PORT}/state", "POST", switches))
+    return json.loads(http(f"http://{machine.endpoint(PORTS['CONTROL'])}/state", "POST", switches))
+
+
+def counts(machine: Host) -> dict[str, Any]:
+    """Returns what the clients of the machine's Pi-hole did."""
+    return json.loads(http(f"http://{machine.endpoint(PORTS['CONTROL'])}/counts"))
+
+
+def await_start(machine: Host) -> None:
+    until(machine.name + " responds", lambda: tell(machine), 60, pause=0.1)
 
 
 class Pihole:
-    """The service "pihole" on the usual ports. The switches are those of tests/lab/fake_pihole/switches.py."""
+    """The service "pihole". The switches are those of tests/lab/fake_pihole/switches.py."""
 
     def __init__(self, machine: Host, tls: bool = False, **switches: Any) -> None:
         self.machine = machine
@@ -23,13 +32,10 @@ class Pihole:
         self.address = machine.address
         self.ca_file = machine.path("ca.pem")
         self.save(**switches)
-        machine.add_service("pihole", [
-            "LAB_ADDRESS=" + machine.address, ROOT + "/tests/lab/fake-pihole", "--directory=.", "--config=switches.json",
-            "--dns=53", "--http=80", f"--control={CONTROL_PORT}", *["--https=443"] * tls])
-        self.await_start()
-
-    def await_start(self) -> None:
-        until(self.name + " responds", self.tell, 60)
+        ports = [f"--{kind.lower()}={machine.port(usual)}" for kind, usual in PORTS.items() if tls or kind != "HTTPS"]
+        machine.add_service("pihole", ["LAB_ADDRESS=" + machine.address, ROOT + "/tests/lab/fake-pihole", "--directory=.",
+                                       "--config=switches.json", *ports])
+        await_start(machine)
 
     def save(self, **switches: Any) -> None:
         """Replaces the switches of the next start."""
