@@ -5,6 +5,7 @@ import time
 import measured
 import site_truth
 from rig import labs
+from rig.site_lab import SiteLab
 
 SITE, OTHER = "on-premise", "cloud"
 PACE_S, TIMEOUT_S = 1, 1            # These match the lab's configuration.
@@ -15,7 +16,7 @@ ALL = {"service": "site", "scope": "all"}
 
 
 def scope_of(who):
-    return {"service": "site_path" if who in labs.SiteLab.resolvers else "site", "scope": who}
+    return {"service": "site_path" if who in SiteLab.resolvers else "site", "scope": who}
 
 
 def outages(page, who):
@@ -98,7 +99,7 @@ def judge_kind(page, before, kind):
 def show_outages(name, page, clients, since, strict):
     """Prints a row for each scope. Returns whether all are right, and the errors of the best estimates."""
     truths = {client.resolver: client.outage(since) for client in clients}
-    of_clients = [truth for who, truth in truths.items() if who in labs.SiteLab.resolvers]
+    of_clients = [truth for who, truth in truths.items() if who in SiteLab.resolvers]
     lengths = {who: site_truth.length([truth]) for who, truth in truths.items()}
     lengths["all"] = site_truth.length(of_clients)
     errors, right = [], True

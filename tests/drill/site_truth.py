@@ -1,9 +1,5 @@
 """Reference clients that measure the real outage. Every 100 ms, each resolves the public name and sends a request
 to the resulting site."""
-import contextlib
-import http.client
-
-from lab import dns_client
 from rig import client
 
 EVERY_S, TIMEOUT_S = 0.1, 0.5
@@ -17,20 +13,11 @@ class Client(client.Client):
         self.lab, self.resolver = lab, resolver
         super().__init__(self.request, interval_seconds=EVERY_S, at_once=int(2 * TIMEOUT_S / EVERY_S))
 
-    def address(self):
-        if self.resolver not in self.lab.resolvers:
-            return self.lab.address(self.resolver, "HTTP")[0]
-        found = dns_client.ask(self.lab.address(self.resolver), self.lab["RECORD"], TIMEOUT_S)
-        if not found:
-            raise OSError("the name has no address")
-        return found[0]
-
     def request(self, _):
-        with self.lab.machine(3), contextlib.closing(
-                http.client.HTTPConnection(self.address(), int(self.lab["HTTP_PORT"]), timeout=TIMEOUT_S)) as connection:
-            connection.request("GET", "/health/ready")
-            if connection.getresponse().status != 200:
-                raise OSError("the status is not 200")
+        is_tied = self.resolver in self.lab.sites
+        address = self.lab.address(self.resolver, "HTTP")[0] if is_tied else self.lab.resolve(self.resolver, TIMEOUT_S)
+        if not self.lab.serves(address, "/health/ready", TIMEOUT_S):
+            raise OSError(address + " does not respond with the status 200")
 
     def outage(self, since):
         """Finds the longest period without a response that ended after `since`. Returns the last success before

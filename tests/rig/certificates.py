@@ -1,6 +1,6 @@
 """A certificate authority for the servers of a network."""
 import math
-from typing import NamedTuple, Sequence
+from typing import NamedTuple, Optional, Sequence
 
 from .host import Host
 
@@ -17,19 +17,24 @@ class Certificate(NamedTuple):
 
 
 class Authority:
-    def __init__(self, host: Host, name: str = "ca") -> None:
+    def __init__(self, host: Host, name: str = "ca", issuer: Optional["Authority"] = None, days: int = 999,
+                 exists: bool = False) -> None:
+        """It is an intermediate authority if it has an issuer. One that `exists` was created by an earlier command."""
         self._host = host
         self._key = host.path(name + ".key")
         self.file = host.path(name + ".pem")
-        host.run(*NEW_CERTIFICATE, "-days", "999", "-subj", "/CN=" + name, "-keyout", self._key, "-out", self.file)
+        if not exists:
+            host.run(*NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + name, "-keyout", self._key, "-out", self.file,
+                     *(["-CA", issuer.file, "-CAkey", issuer._key] if issuer else []))
 
-    def issue(self, server: Host, names: Sequence[str] = (), expires_in_seconds: int = 90 * DAY_SECONDS) -> Certificate:
+    def issue(self, server: Host, names: Sequence[str] = (), expires_in_seconds: int = 90 * DAY_SECONDS,
+              begins_in_days: int = 0) -> Certificate:
         """Writes or replaces the server's certificate, for its name and address or else for these names.
 
         A negative time gives a certificate that has expired.
         """
         subjects = [("IP:" if name[0].isdigit() else "DNS:") + name for name in names or (server.name, server.address)]
-        days = max(1, math.ceil(expires_in_seconds / DAY_SECONDS))
+        days = max(1, math.ceil(expires_in_seconds / DAY_SECONDS) - begins_in_days)
         shift_seconds = expires_in_seconds - days * DAY_SECONDS  # openssl takes only whole days from now.
         shifted = ("faketime", "-f", f"{shift_seconds:+d}") if shift_seconds else ()
         self._host.run(*shifted, *NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + server.name,

@@ -305,6 +305,8 @@ class Lab:
 
     @property
     def switch(self) -> Switch:
+        if "LAB_MACHINESWITCH" not in self.values:
+            raise RuntimeError("the lab was started without LAB_MACHINES")
         return Switch(self["MACHINESWITCH"])
 
     def machine(self, number: int) -> AbstractContextManager:

@@ -1,5 +1,4 @@
 """The labs of real servers (tests/lab/SCRIPT), for drills and benches."""
-import contextlib
 import os
 import shutil
 import subprocess
@@ -7,7 +6,6 @@ import tempfile
 import time
 
 from . import ROOT
-from .machines import opening_sockets_in
 
 LAB = ROOT + "/tests/lab"
 
@@ -58,40 +56,6 @@ class Lab:
     def secret(self, role):
         with open(self[role.upper() + "_PASSWORD_FILE"], encoding="utf-8") as file:
             return file.read()
-
-
-class LabOnMachines(Lab):
-    """On 127.0.0.1, or on machines that can be cut off (tests/lab/machines.sh)."""
-
-    def __init__(self, machines=False):
-        os.environ["LAB_MACHINES"] = "1" if machines else ""
-        super().__init__()
-
-    def machine(self, number):
-        """What this thread opens is opened there."""
-        return opening_sockets_in(self[f"MACHINE{number}"]) if self["MACHINES"] else contextlib.nullcontext()
-
-
-class SiteLab(LabOnMachines):
-    """Two sites behind one public name, with resolvers of clients."""
-
-    script = "site"
-    resolvers = ("cache1", "cache2", "pinned")
-
-    def __init__(self, interval_s, machines=False):
-        os.environ["LAB_INTERVAL"] = str(interval_s)
-        super().__init__(machines)
-
-    def address(self, server, kind=""):
-        """Where it listens; a site has the kinds HTTP and HTTPS."""
-        key = server.upper().replace("-", "_")
-        return self[key + "_HOST"], int(self[(kind or key) + "_PORT"])
-
-    def changes(self):
-        """When the record was changed: (site, monotonic, Unix)."""
-        with open(self["CHANGES_FILE"], encoding="utf-8") as file:
-            rows = [line.split() for line in file if line.startswith("changed ")]
-        return [(site, float(monotonic), float(unix)) for _, site, monotonic, unix in rows]
 
 
 class Link:

@@ -1,4 +1,4 @@
-"""dnsmasq and Unbound on given machines, and clients that resolve names."""
+"""dnsmasq, Unbound and Knot on given machines, a DNS provider, and clients that resolve names."""
 import os
 import signal
 import socket
@@ -7,6 +7,7 @@ from typing import Optional, Sequence
 
 from lab import dns_client
 
+from . import ROOT
 from .client import INTERVAL_SECONDS, Client
 from .host import Host
 from .waiting import until
@@ -14,6 +15,8 @@ from .waiting import until
 NOERROR = 0
 NXDOMAIN = 3
 TIMEOUT_SECONDS = 0.35
+PUBLIC_ZONE = "site.test"
+PUBLIC_NAME = "www." + PUBLIC_ZONE
 
 
 def add_dnsmasq(machine: Host, lines: Sequence[str], service: str = "dnsmasq") -> None:
@@ -23,10 +26,40 @@ def add_dnsmasq(machine: Host, lines: Sequence[str], service: str = "dnsmasq") -
 
 
 def add_unbound(machine: Host, port: int, lines: Sequence[str]) -> None:
-    common = ["server:", f"interface: 0.0.0.0@{port}", "access-control: 0.0.0.0/0 allow", 'username: ""', 'chroot: ""',
-              'pidfile: ""', "use-syslog: no", 'module-config: "iterator"']
+    common = ["server:", "interface: " + machine.listen_on(port).replace(":", "@"), "access-control: 0.0.0.0/0 allow",
+              'username: ""', 'chroot: ""', 'pidfile: ""', "use-syslog: no", 'module-config: "iterator"']
     path = machine.write("unbound.conf", "\n".join([*common, *lines]) + "\n")
     machine.add_service("unbound", ["unbound", "-d", "-c", path])
+
+
+def add_knot(machine: Host, site: Host, ttl_seconds: int, keeps_changes: bool = True) -> None:
+    """Starts the service "dns", which is authoritative for PUBLIC_NAME and points it at the site.
+
+    Without `keeps_changes`, it does so again after each restart.
+    """
+    zone = machine.write("zone", f"$TTL {ttl_seconds}\n@ SOA ns hostmaster 1 3600 600 86400 {ttl_seconds}\n@ NS ns\n"
+                                 f"ns A {machine.address}\nwww A {site.address}\n")
+    forgets = "" if keeps_changes else "    zonefile-sync: -1\n    zonefile-load: whole\n    journal-content: none\n"
+    machine.write("knot.conf", f"""server:
+  rundir: {machine.directory}
+  listen: {machine.listen_on(53).replace(":", "@")}
+  udp-workers: 1
+  tcp-workers: 1
+  background-workers: 1
+database:
+  storage: {machine.directory}
+zone:
+  - domain: {PUBLIC_ZONE}
+    file: {zone}
+{forgets}""")
+    machine.add_service("dns", ["knotd", "-c", "knot.conf"])
+
+
+def add_dns_provider(machine: Host, knot: Host, sites: Sequence[Host], interval_seconds: int, ttl_seconds: int) -> None:
+    """Starts the service "provider", which checks the sites and points PUBLIC_NAME at the first healthy one."""
+    machine.add_service("provider", [
+        ROOT + "/tests/lab/dns-provider", f"--interval={interval_seconds}", f"--ttl={ttl_seconds}", "--record=" + PUBLIC_NAME,
+        "--zone=" + PUBLIC_ZONE, "--control=" + knot.path("knot.sock"), *(f"{site.name}={site.endpoint(80)}" for site in sites)])
 
 
 class Zone:

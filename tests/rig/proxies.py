@@ -7,11 +7,11 @@ from .host import Host
 VIRTUAL_ADDRESS = "10.77.2.1"
 
 
-def add_haproxy(machine: Host, sections: str) -> None:
-    """Starts the service "haproxy", or restarts it with these sections."""
+def add_haproxy(machine: Host, sections: str, small: bool = True) -> None:
+    """Starts the service "haproxy", or restarts it with these sections. A small one has one thread and 300 connections."""
+    limits = "  maxconn 300\n  nbthread 1" if small else ""
     machine.write("haproxy.conf", f"""global
-  maxconn 300
-  nbthread 1
+{limits}
   stats socket {machine.path("haproxy.sock")} level admin
 {sections}
 """)

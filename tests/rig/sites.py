@@ -14,15 +14,17 @@ from .proxies import add_haproxy
 RECORD = "shop.example"
 
 
-def add_site(machine: Host, *rules: str, certificate: Optional[Certificate] = None) -> None:
+def add_site(machine: Host, *rules: str, certificate: Optional[Certificate] = None, small: bool = True) -> None:
     """Starts or restarts the service "haproxy" on port 80, and with a certificate also on port 443.
 
-    The rules are lines of its `listen` section. Without any, every path has the status 200.
+    The rules are lines of its `listen` section. Without any, every path has the status 200. `small` is that of add_haproxy.
     """
-    binds = ["bind :80", *([f"bind :443 ssl crt {certificate.with_key}"] if certificate else [])]
+    binds = ["bind " + machine.listen_on(80)]
+    if certificate:
+        binds.append(f"bind {machine.listen_on(443)} ssl crt {certificate.with_key}")
     lines = ["mode http", *binds, "retries 0", "timeout connect 500ms", "timeout client 5s", "timeout server 500ms",
              *(rules or ["http-request return status 200"])]
-    add_haproxy(machine, "listen site\n" + "".join(f"  {line}\n" for line in lines))
+    add_haproxy(machine, "listen site\n" + "".join(f"  {line}\n" for line in lines), small)
 
 
 def add_mail_server(machine: Host, certificate_file: str, port: int = 25, banner: str = "220 mail") -> None:
@@ -47,11 +49,12 @@ socketserver.ThreadingTCPServer(("", {port}), Session).serve_forever()
     machine.add_service(f"mail{port}", ["python3", "-B", script])
 
 
-def serves(address: str, path: str, timeout_seconds: float, name: str = RECORD, tls: Optional[ssl.SSLContext] = None) -> bool:
+def serves(address: str, path: str, timeout_seconds: float, name: str = RECORD, tls: Optional[ssl.SSLContext] = None,
+           port: Optional[int] = None) -> bool:
     """Whether a new connection gets the status 200."""
     try:
         with closing(http.client.HTTPConnection(name)) as connection:
-            connection.sock = socket.create_connection((address, 443 if tls else 80), timeout_seconds)
+            connection.sock = socket.create_connection((address, port or (443 if tls else 80)), timeout_seconds)
             if tls:
                 connection.sock = tls.wrap_socket(connection.sock, server_hostname=name)
             connection.request("GET", path)

@@ -78,7 +78,7 @@ class SiteBlackboxLab : public testing::Test {
   void SetUp() override {
     WriteText(files_ / "haproxy.cfg",
               "global\n maxconn 200\nfrontend site\n mode http\n timeout client 60s\n bind " + plain_ + "\n bind " +
-                  tls_ + " ssl crt " + lab_.directory() + "/lab/tls/site.pem alpn h2,http/1.1\n" +
+                  tls_ + " ssl crt " + lab_["CERTIFICATE_FILE"] + " alpn h2,http/1.1\n" +
                   " http-request redirect location /second if { path /first }\n"
                   " http-request redirect location / if { path /second }\n"
                   " http-request redirect location http://localhost:" +
