@@ -15,14 +15,11 @@ from rig.pihole_lab import PiholeLab
 from rig.postgres import Postgres, tls_settings
 from rig.proxies import add_haproxy
 from rig.redis import RedisDeployment, Settings
+from rig.s3_lab import S3Lab
 
 NAME = "server.test"
 NAME_SERVER = "127.0.0.53"
 DUMP = "--\n-- PostgreSQL database dump\n--\n\nSELECT 1;\n\n--\n-- PostgreSQL database dump complete\n--\n\n"
-
-
-class S3Lab(labs.Lab):
-    script = "s3"
 
 
 def run(*command, **options):
@@ -37,7 +34,7 @@ def listens(port):
 class TlsServers(contextlib.ExitStack):
     def start(self):
         self.pihole = self.enter_context(PiholeLab.temporary("--count", "1"))
-        self.s3 = self.enter_context(S3Lab())
+        self.s3 = self.enter_context(S3Lab.temporary())
         self.host = Host(NAME, "127.0.0.1", self.pihole.files + "/tls", "postgres")
         front = Host("front", NAME_SERVER, self.pihole.files + "/front")
         for host in (front, self.host):
@@ -50,7 +47,6 @@ class TlsServers(contextlib.ExitStack):
         certificate = authority.issue(self.host, [NAME])
         Postgres(self.host, tls_settings(certificate), hba=["host all all all scram-sha-256"])
         self.start_haproxy(front, certificate)  # Port 443 needs root.
-        self.s3.do("s3-put", "bucket", "backups")
         self.s3.do("s3-put", "file", "backups", "orders.sql", self.host.write("orders.sql", DUMP))
         for port in (5432, 6379, 26379, 443, 8443, 9000):
             labs.wait(60, f"port {port} is open", lambda: listens(port))
