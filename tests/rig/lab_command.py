@@ -12,7 +12,7 @@ def fail(message: object) -> NoReturn:
     sys.exit(f"{os.path.basename(sys.argv[0])}: {message}")
 
 
-def main(usage: str, verbs: Mapping[str, Callable[..., object]], kind: type[Lab] = Lab, **choices: Collection[str]) -> None:
+def main(usage: str, verbs: Mapping[str, Callable[..., object]], kind: type[Lab] = Lab, /, **choices: Collection[str]) -> None:
     """Calls the verb's function with the lab and the words, and prints the text that it returns. Failures exit with 1.
 
     `choices` has the words that a parameter of that name accepts. Only `up` and Lab.down work where there is no lab.
