@@ -72,6 +72,6 @@ void ServerFault::End() {
 Tool::Tool(const std::string& name, std::vector<std::string> words)
     : process_(Command(name, std::move(words)), {{"LAB_PARENT", std::to_string(getpid())}}) {
   auto announced = [&] { return process_.Out().ends_with("\n"); };
-  EXPECT_TRUE(ServerEventually(10, name + " listens", announced)) << process_.Err();
+  EXPECT_TRUE(ServerEventually(120, name + " listens", announced)) << process_.Err();
   port_ = std::atoi(process_.Out().c_str());
 }

@@ -177,18 +177,11 @@ TEST_F(HealthyLab, PrometheusTakesItAsOpenMetrics) {
   EXPECT_NE(page.head.find("application/openmetrics-text"), std::string::npos) << page.head;
   EXPECT_TRUE(page.body.ends_with("# EOF\n"));
 
-  std::string file = lab.directory() + "/prometheus.yml";
-  std::ofstream(file) << "scrape_configs: [{job_name: ha, scrape_interval: 1s, scrape_timeout: 1s,"
-                      << "static_configs: [{targets: ['127.0.0.1:" << exporter.port() << "']}]}]\n";
-  Process prometheus({"prometheus", "--config.file=" + file,
-                      "--storage.tsdb.path=" + lab.directory() + "/tsdb",
-                      "--web.listen-address=127.0.0.1:0"});
-  int port = 0;
-  ASSERT_TRUE(ServerEventually(20, "Prometheus listens",
-                         [&] { return (port = ListeningPort(prometheus.pid())) != 0; }))
-      << prometheus.Output();
+  const std::string config = "scrape_configs: [{job_name: ha, scrape_interval: 1s, scrape_timeout: 1s, "
+                             "static_configs: [{targets: ['127.0.0.1:" + std::to_string(exporter.port()) + "']}]}]\n";
+  const Tool prometheus("prometheus", {lab.directory() + "/prometheus", config});
   auto value = [&](const std::string& query) {
-    Page answer = Fetch(port, "/api/v1/query?query=" + query, Deadline::In(5s));
+    Page answer = Fetch(prometheus.port(), "/api/v1/query?query=" + query, Deadline::In(5s));
     auto json = Json::Parse(answer.body);
     auto items = json.ok() ? json->view()["data"]["result"].Items() : std::vector<JsonView>();
     auto pair = items.size() == 1 ? items[0]["value"].Items() : std::vector<JsonView>();
@@ -196,7 +189,7 @@ TEST_F(HealthyLab, PrometheusTakesItAsOpenMetrics) {
   };
   EXPECT_TRUE(Eventually(15, "Prometheus has the page", [&] {
     return value("up") == "1" && value("ha_service_up") == "1";
-  })) << prometheus.Output();
+  }));
   EXPECT_EQ(value("count(postgres_ha_member_up)"), "3");
 }
 

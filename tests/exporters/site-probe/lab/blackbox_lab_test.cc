@@ -198,16 +198,13 @@ TEST_F(SiteBlackboxLab, PrometheusDiscoversTheChecksAndFollowsAReload) {
   const std::string defaults = "defaults: {interval: 1s, timeout: 30s}\nchecks:\n";
   const std::string wiki = "  - {name: 'wiki & blog', url: 'http://" + plain_ + "/'}\n";
   SiteProgram exporter(defaults + wiki + "  - {name: old, tcp: '" + plain_ + "'}\n");
-  WriteText(files_ / "prometheus.yml",
-            "scrape_configs:\n- job_name: blackbox\n  scrape_interval: 2s\n  http_sd_configs:\n"
-            "  - {refresh_interval: 1s, url: 'http://127.0.0.1:" +
-                std::to_string(exporter.port()) + "/discovery'}\n");
-  const Process prometheus({"prometheus", "--config.file=" + files_ / "prometheus.yml",
-                            "--storage.tsdb.path=" + files_ / "data", "--web.listen-address=127.0.0.1:0"});
-  const int port = AwaitPort(prometheus);
+  const std::string config =
+      "scrape_configs:\n- job_name: blackbox\n  scrape_interval: 2s\n  http_sd_configs:\n"
+      "  - {refresh_interval: 1s, url: 'http://127.0.0.1:" +
+      std::to_string(exporter.port()) + "/discovery'}\n";
+  const Tool prometheus("prometheus", {files_.path(), config});
   const auto get = [&](const std::string& path) {
-    const std::string url = "http://127.0.0.1:" + std::to_string(port) + path;
-    return HttpClient(HttpOptions()).Get(url, Deadline::In(30s)).value_or(HttpReply()).body;
+    return HttpClient(HttpOptions()).Get(prometheus.url() + path, Deadline::In(30s)).value_or(HttpReply()).body;
   };
   const auto stores = [&](const std::string& labels, const std::string& value) {
     return Eventually(150, "probe_success{" + labels + "}", [&] {
