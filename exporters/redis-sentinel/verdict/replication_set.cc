@@ -22,6 +22,12 @@ NodeRegistry::Standing StandingOf(const Membership& members, const std::string& 
   return members.standalone || !members.sentinels.Fresh(now).empty() ? kAnnounced : kAnnouncedUnconfirmed;
 }
 
+std::set<std::string> ConfiguredSentinels(const DeploymentOptions& options) {
+  std::set<std::string> names;
+  for (auto& sentinel : options.sentinels) names.insert(ToText(HostPort{sentinel.host, sentinel.port}));
+  return names;
+}
+
 }  // namespace
 
 ReplicationSet::ReplicationSet(const DeploymentOptions& options, const std::string& scope)
@@ -128,7 +134,10 @@ void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, cons
 // After a restart of the exporter, only the state file knows where a master is that the Sentinels have forgotten.
 void ReplicationSet::RecallMaster(Instant at) {
   const auto address = ParseHostPort(service().last_holder());
-  if (!address.ok()) return;
+  // If the operator has taken Sentinels out of the configuration, those may still monitor it.
+  const bool has_same_sentinels =
+      !found_through_.empty() && std::ranges::includes(ConfiguredSentinels(options_), found_through_);
+  if (!address.ok() || !has_same_sentinels) return;
   members_.nodes.List(*address, "", at);
   members_.announcement.Rename(ToText(*address));
 }
@@ -136,6 +145,10 @@ void ReplicationSet::RecallMaster(Instant at) {
 void ReplicationSet::ObserveView(const RedisEvidence& e, const SentinelLook& look, const MasterView& reported, const Now& now) {
   const SentinelView* view = members_.sentinels.Observe(e, look, reported);
   if (view == nullptr) return;
+  if (auto configured = ConfiguredSentinels(options_); configured != found_through_) {
+    found_through_ = std::move(configured);
+    ++found_through_revision_;
+  }
   if (reported.address) members_.nodes.List(*reported.address, "", e.end);
   members_.nodes.List(reported.master.address, reported.master.run_id, e.end);
   for (auto& replica : reported.replicas) members_.nodes.List(replica.address, replica.run_id, e.end);
@@ -301,15 +314,20 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
 }
 
 JsonObject ReplicationSet::Save() const {
-  return {{"change", history_.Save()}, {"told", members_.announcement.Save()}, {"servers", size_.Save()}};
+  return {{"change", history_.Save()},
+          {"told", members_.announcement.Save()},
+          {"servers", size_.Save()},
+          {"found_through", JsonArray(found_through_.begin(), found_through_.end())}};
 }
 
 void ReplicationSet::Restore(JsonView saved) {
   history_.Restore(saved["change"]);
   members_.announcement.Restore(saved["told"]);
   size_.Restore(saved["servers"]);
+  for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
 }
 
 int ReplicationSet::saved_revision() const {
-  return history_.revision() + members_.announcement.revision() + incidents_.incidents().revision() + size_.revision();
+  return history_.revision() + members_.announcement.revision() + incidents_.incidents().revision() + size_.revision() +
+         found_through_revision_;
 }

@@ -64,4 +64,6 @@ class ReplicationSet {
   SetSize size_;
   SplitBrainWatch split_brain_;
   Disagreement disagreement_;
+  std::set<std::string> found_through_;  // The configured Sentinels when one last reported this master.
+  int found_through_revision_ = 0;
 };

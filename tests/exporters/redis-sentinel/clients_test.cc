@@ -453,6 +453,16 @@ TEST_F(RemovedMaster, IsRetiredOnceTheConfigurationNamesOtherMasters) {
   EXPECT_FALSE(deployment.sets().contains("mymaster"));
 }
 
+TEST_F(RemovedMaster, IsRetiredIfTheExporterRestartsWithOtherSentinels) {
+  Configure([](auto& options) { options.sentinels = {{"10.99.0.1", 26379, false}}; });
+  sentinels = {"10.99.0.1:26379"};
+  RestartExporter();
+  RunRemoved(55);
+  EXPECT_EQ(Value("ha_outages_total"), 0);
+  RunRemoved(700);  // Longer than forget_after.
+  EXPECT_TRUE(deployment.sets().empty());
+}
+
 TEST_F(RemovedMaster, MayHaveBeenRenamed) {
   RunRemoved(35, "sessions");
   EXPECT_FALSE(deployment.sets().contains("mymaster"));
