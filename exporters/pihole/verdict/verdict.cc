@@ -55,7 +55,9 @@ Piholes::Watched Piholes::Configured(const PiholeOptions& o, bool is_route) {
   auto known = (is_route ? routes_ : piholes_).extract(o.name);
   Watched watched = known ? std::move(known.mapped()) : Watched{Service(service), {}, {}, {}, false, "", {}, 0, {}};
   watched.service.Configure(service);
-  watched.address = ToText(HostPort{o.dns.host, o.dns.port});
+  const std::string address = ToText(HostPort{o.dns.host, o.dns.port});
+  if (address != watched.address) watched.has_resolved = false;
+  watched.address = address;
   watched.dns.Configure(options_.probes, options_.intervals.chaos);
   watched.degradation.Configure(options_.probes, options_.intervals.dns);
   watched.warnings.Configure(options_);

@@ -72,6 +72,8 @@ TEST(PiholesFacts, ARestartDoesNotSilenceTheOutageOfAPiholeThatServedBefore) {
   Feed(first, Dns(1, "a"));
   EXPECT_GT(first.saved_revision(), revision);
   const std::string served = first.Save(NowAt(2));
+  first.Configure(at_address("10.0.0.3").options());
+  const std::string reloaded = first.Save(NowAt(2));
   for (const Outcomes& failure : {all_blocked, Each(ProbeOutcome::kTimeout)}) {
     const auto up_after = [&](const std::string& saved, const std::string& dns) {
       Piholes next = at_address(dns);
@@ -82,6 +84,7 @@ TEST(PiholesFacts, ARestartDoesNotSilenceTheOutageOfAPiholeThatServedBefore) {
     };
     EXPECT_EQ(up_after(served, "10.0.0.2"), "0");
     EXPECT_EQ(up_after(served, "10.0.0.3"), "") << "this is another server";
+    EXPECT_EQ(up_after(reloaded, "10.0.0.3"), "") << "a reload does not make it the same";
     EXPECT_EQ(up_after(never_served, "10.0.0.2"), "");
   }
 }
