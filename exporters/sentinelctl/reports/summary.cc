@@ -16,10 +16,22 @@ namespace {
 
 constexpr std::size_t kMaxFindings = 20;
 
+enum class ValueSign { kAny, kNegative, kZero, kPositive };
+
+struct PlainSummary {
+  std::string_view alert;  // The end of its name.
+  std::string_view text;   // It follows the alert's subject.
+  ValueSign sign = ValueSign::kAny;
+  std::string_view kind = {};  // The alert's label of that name. Empty for any.
+};
+
 // For the summaries that have no plain beginning, or that say how long the fault had lasted when the alert began, which
-// misleads in a later report. Each text follows the alert's subject, and applies to all names with this ending.
-constexpr std::pair<std::string_view, std::string_view> kPlainSummaries[] = {
+// misleads in a later report. The first row that fits an alert applies.
+constexpr PlainSummary kPlainSummaries[] = {
     {"BackupCopiesLate", "backups missing or different in {{$labels.place}}: {{$value}}"},
+    {"BackupDrillObjective", "the last drill did not measure its RTO or RPO", ValueSign::kZero},
+    {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, with {{$value | humanizeDuration}}",
+     ValueSign::kPositive},
     {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them"},
     {"BackupDrillOverdue", "a successful drill is overdue"},
     {"BackupMissed", "the backup is overdue"},
@@ -36,14 +48,20 @@ constexpr std::pair<std::string_view, std::string_view> kPlainSummaries[] = {
     {"PostgresClientsBlocked", "clients wait or fail"},
     {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
     {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
+    {"PostgresDetailsHidden", "a member responds, but the exporter cannot open a new session", ValueSign::kZero},
+    {"PostgresDetailsHidden", "a member responds, but the exporter cannot read its statistics", ValueSign::kPositive},
     {"PostgresDetailsHidden", "a member responds, but the exporter cannot read its statistics or open a new session"},
-    {"PostgresFailover", "the leader changed, or crashed repeatedly"},
+    {"PostgresFailover", "the leader crashed {{$value}} times within an hour", ValueSign::kAny, "in_place_recovery"},
+    {"PostgresFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
     {"PostgresFailoverPaused", "Patroni is paused"},
     {"PostgresNoFailoverCandidate", "no standby can be promoted"},
     {"PostgresNoLeader", "no writable member"},
     {"PostgresOldTransaction", "a transaction is open for too long"},
     {"PostgresReadRouteDown", "the read port does not lead to a standby"},
     {"PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader"},
+    {"PostgresSlotRetention", "slot {{$labels.slot}} is lost", ValueSign::kZero},
+    {"PostgresSlotRetention", "slot {{$labels.slot}} holds back {{$value | humanize1024}}B of WAL",
+     ValueSign::kPositive},
     {"PostgresSlotRetention", "slot {{$labels.slot}} holds back WAL, or is lost"},
     {"PostgresSplitBrain", "two members accepted writes at the same time"},
     {"PostgresStandbyMissing", "missing members: {{$value}}"},
@@ -53,6 +71,7 @@ constexpr std::pair<std::string_view, std::string_view> kPlainSummaries[] = {
     {"PostgresWriteRouteReadOnly", "the write port leads to a read-only member"},
     {"RedisCanaryFailing", "the master looks healthy, but test writes fail"},
     {"RedisClientsNearLimit", "{{$value | humanizePercentage}} of the allowed clients are connected"},
+    {"RedisFailover", "{{$labels.node}} restarted {{$value}} times within an hour", ValueSign::kAny, "restart"},
     {"RedisFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
     {"RedisFailoverAborted", "the Sentinels aborted a failover"},
     {"RedisFailoverNotPossible", "the Sentinels cannot fail over"},
@@ -64,8 +83,16 @@ constexpr std::pair<std::string_view, std::string_view> kPlainSummaries[] = {
     {"RedisSplitBrain", "two masters accepted writes at the same time"},
     {"RedisWriteRouteDown", "clients cannot reach the master"},
     {"RedisWritesLost", "lost writes: at least {{$value}}"},
+    {"ReloadFailed", "{{$labels.instance}}: the exporter has internal errors", ValueSign::kNegative},
+    {"ReloadFailed", "{{$labels.instance}}: the exporter rejected its new configuration", ValueSign::kZero},
+    {"ReloadFailed", "{{$labels.instance}}: the exporter drops samples that exceed its limit", ValueSign::kPositive},
     {"ReloadFailed", "{{$labels.instance}}: the exporter rejected its configuration, has errors or drops samples"},
+    {"ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate has expired", ValueSign::kNegative},
+    {"ServerCertificateExpiring",
+     "{{$labels.tls_server}}: its TLS certificate expires in {{$value | humanizeDuration}}", ValueSign::kPositive},
     {"ServerCertificateExpiring", "{{$labels.tls_server}}: its TLS certificate expires soon, or has expired"},
+    {"SiteCertificateExpiring", "a certificate has expired", ValueSign::kNegative},
+    {"SiteCertificateExpiring", "a certificate expires in {{$value | humanizeDuration}}", ValueSign::kPositive},
     {"SiteCertificateExpiring", "a certificate expires soon, or has expired"},
     {"SiteCheckDown", "{{$labels.check}} fails"},
     {"SiteCheckFailsOften", "at least {{$value | humanizePercentage}} of the attempts of {{$labels.check}} fail"},
@@ -145,16 +172,33 @@ std::string Filled(std::string_view form, const Labels& labels, std::optional<do
 // Exporters report this site if the configuration has none, or a check belongs to none.
 bool IsUnnamedSite(const std::string& site) { return site == "local" || site == "none"; }
 
+bool Fits(const PlainSummary& row, const Alert& alert, std::optional<double> value) {
+  ValueSign sign = ValueSign::kAny;
+  if (value == 0) sign = ValueSign::kZero;
+  if (value && *value != 0) sign = *value < 0 ? ValueSign::kNegative : ValueSign::kPositive;
+  return alert.name.ends_with(row.alert) && (row.sign == ValueSign::kAny || row.sign == sign) &&
+         (row.kind.empty() || row.kind == LabelOf(alert.labels, "kind"));
+}
+
+// Whether the summary has only labels and a value that is no duration. An operator's own wording usually does.
+bool CanBeQuoted(std::string_view summary) {
+  for (std::size_t at = summary.find("{{"); at != summary.npos; at = summary.find("{{", at + 2)) {
+    const std::string_view action = Trim(summary.substr(at + 2), " -");
+    if (!action.starts_with("$labels.") && !action.starts_with("$value")) return false;
+  }
+  return !summary.empty() && summary.find("humanizeDuration") == summary.npos;
+}
+
 std::string Headline(const Alert& alert, std::string_view summary, std::optional<double> value) {
-  const auto applies = [&](const auto& row) { return alert.name.ends_with(row.first); };
+  const auto applies = [&](const PlainSummary& row) { return Fits(row, alert, value); };
   const auto plain = std::find_if(std::begin(kPlainSummaries), std::end(kPlainSummaries), applies);
   LabelNames shown;
   std::string text;
-  if (plain == std::end(kPlainSummaries)) {
+  if (plain == std::end(kPlainSummaries) || CanBeQuoted(summary)) {
     text = Trim(Filled(summary, alert.labels, value, shown));
   } else {
     const bool has_subject = !alert.subject.empty() && !IsUnnamedSite(alert.subject);
-    text = (has_subject ? alert.subject + ": " : "") + Filled(plain->second, alert.labels, value, shown);
+    text = (has_subject ? alert.subject + ": " : "") + Filled(plain->text, alert.labels, value, shown);
   }
   if (text.empty()) return "";
   std::vector<std::string> details;

@@ -38,6 +38,30 @@ TEST(Summary, ABranchingSummaryGivesWayToAPlainOneAndTheLabels) {
             "orders: missing members: 1");
 }
 
+TEST(Summary, TheValueAndTheKindSelectAmongPlainSummaries) {
+  const auto reload = [](std::optional<double> value) {
+    return Worded("RedisReloadFailed", {{"instance", "a"}}, "{{ if }}", value);
+  };
+  EXPECT_EQ(reload(0), "a: the exporter rejected its new configuration");
+  EXPECT_EQ(reload(-1), "a: the exporter has internal errors");
+  EXPECT_EQ(reload(7), "a: the exporter drops samples that exceed its limit");
+  EXPECT_EQ(reload({}), "a: the exporter rejected its configuration, has errors or drops samples");
+  EXPECT_EQ(Worded("SiteCertificateExpiring", {{"target_site", "home"}}, "{{ if }}", 65),
+            "home: a certificate expires in 1 min 5 s");
+  EXPECT_EQ(Worded("RedisFailover", {{"scope", "jobs"}, {"node", "r1"}, {"kind", "restart"}}, "{{ if }}", 3),
+            "jobs: r1 restarted 3 times within an hour (kind=restart)");
+  EXPECT_EQ(
+      Worded("RedisFailover", {{"scope", "jobs"}, {"from", "r1"}, {"to", "r2"}, {"kind", "failover"}}, "{{ if }}"),
+      "jobs: r2 took over from r1 (failover)");
+}
+
+TEST(Summary, KeepsAnOperatorsOwnWording) {
+  const Labels of = {{"scope", "orders"}};
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ $labels.scope }} cannot sell"), "orders cannot sell");
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "down for {{ $value | humanizeDuration }}", 5),
+            "orders: no writable member");
+}
+
 TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
   const Labels of = {{"scope", "orders"}, {"component", "postgres"}, {"env", "prod"}, {"site", "all"}};
   const std::vector<Series> causes = {Cause({{"who", "pg1"}, {"is", "its disk is full"}, {"instance", "a"}}),
@@ -48,7 +72,7 @@ TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
                                       Cause({{"is", "of Redis"}, {"service", "redis"}})};
   EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ range query \"ha_cause_info\" }}", 65, causes),
             "orders: no writable member; at that time: etcd is silent; pg1: its disk is full");
-  EXPECT_EQ(Worded("PostgresNoLeader", of, "quotes no cause", 65, causes), "orders: no writable member");
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ if no_cause }}", 65, causes), "orders: no writable member");
 }
 
 TEST(Summary, ListsAtMostTwentyFindings) {
