@@ -12,6 +12,7 @@
 #include "common/guarded.h"
 #include "common/log.h"
 #include "common/system/descriptor.h"
+#include "common/system/internal_error.h"
 
 namespace {
 
@@ -105,9 +106,8 @@ struct StateWriter::State {
             return Inbox{std::exchange(i.files, {}), i.unwritable_directory, i.stop, std::exchange(i.flush, false),
                          i.failing};
           });
-      for (auto& [path, contents] : work.files) unsaved[path] = std::move(contents);
-      absl::Status status = WriteUnsaved();
-      if (status.ok() && !work.unwritable_directory.empty()) status = Probe(work.unwritable_directory);
+      absl::Status status;
+      if (auto bug = Contain("saving the state", [&] { status = Save(work); }); !bug.ok()) status = bug;
       if (!status.ok() && !work.failing)
         Log(Level::kWarn, "cannot save the state: retrying every 5 s", {{"error", std::string(status.message())}});
       if (status.ok() && work.failing) Log(Level::kInfo, "the state can be saved again");
@@ -118,6 +118,12 @@ struct StateWriter::State {
       });
       if (work.stop) return;
     }
+  }
+
+  absl::Status Save(Inbox& work) {
+    for (auto& [path, contents] : work.files) unsaved[path] = std::move(contents);
+    const absl::Status status = WriteUnsaved();
+    return status.ok() && !work.unwritable_directory.empty() ? Probe(work.unwritable_directory) : status;
   }
 
   // Keeps the files that cannot be written, and returns the first error.

@@ -1,5 +1,7 @@
 #include "exporters/backup-status/eyes/contents_eye.h"
 
+#include "common/system/internal_error.h"
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -24,7 +26,10 @@ void ContentsEye::Start(const Task& task) {
     if (auto& s3 = places[copy].source.s3) options.part_sizes.insert(s3->part_bytes);
   current_ = Read{turn_, task.file, places.front().source, Clock::now(), result};
   thread_->Start([read = *current_, names = files.names, options, open = open_](auto& stop) {
-    read.result->finding = ReadWhole(*open(read.source, names), read.file, options, stop);
+    const absl::Status bug = Contain("reading a backup", [&] {
+      read.result->finding = ReadWhole(*open(read.source, names), read.file, options, stop);
+    });
+    if (!bug.ok()) read.result->finding = Finding{.state = FileState::kUnreadable, .note = std::string(bug.message())};
   });
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <future>
+#include <stdexcept>
 
 #include "exporters/backup-status/eyes/folder.h"
 #include "tests/exporters/backup-status/dumps.h"
@@ -69,6 +70,19 @@ TEST(ContentsEye, AHangingReadIsReportedAndDoesNotHoldUpOtherBackups) {
   release.set_value();
   EXPECT_TRUE(reaches(1, FileState::kValid));
   EXPECT_EQ(*hanging_opens, 1);
+}
+
+TEST(ContentsEye, AReadThatThrowsMakesTheFileUnreadable) {
+  const ContentsEye::Task task{{}, OptionsFrom("backups: [{name: a, places: [{name: disk, directory: /backups}]}]")};
+  const auto board = std::make_shared<RecordingBoard>();
+  const auto next = [&] { return board->last ? std::nullopt : std::optional(task); };
+  const auto open = [](auto&, auto&) -> std::unique_ptr<Source> { throw std::out_of_range("a bug"); };
+  ContentsEye eye({{next, board}}, 1e9, {1h, 1h}, open);
+  ASSERT_TRUE(Eventually(60, [&] {
+    eye.Look(Deadline::In(50ms));
+    return static_cast<bool>(board->last);
+  }));
+  EXPECT_EQ(std::get<ContentsLook>(board->last->seen).finding.state, FileState::kUnreadable);
 }
 
 }  // namespace contents_eye_test
