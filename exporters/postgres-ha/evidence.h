@@ -102,6 +102,8 @@ struct BackendLook {
 
 // A server's settings, version, extensions, collations, logical slots and rules of pg_hba.conf, by name.
 struct ReportedProperties {
+  static constexpr char kInstalled[] = ", installed";  // Follows the version of an extension that is in use.
+
   std::map<std::string, std::string> values;
   std::map<std::string, std::string> defaults;  // For the settings among them. Other settings have their default.
   bool has_access_rules = false;                // The exporter may read pg_hba.conf.

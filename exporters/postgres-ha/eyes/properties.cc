@@ -1,3 +1,5 @@
+#include <string_view>
+
 #include "exporters/postgres-ha/eyes/canary_eye.h"
 
 namespace {
@@ -19,6 +21,8 @@ constexpr Statement kExtensionProperties = {"extensions",
                                             "select 'extension ' || name, default_version || case when "
                                             "installed_version is null then '' else ', installed' end,"
                                             " null from pg_catalog.pg_available_extensions limit 1000"};
+static_assert(std::string_view(kExtensionProperties.text).find(ReportedProperties::kInstalled) !=
+              std::string_view::npos);
 
 // An index is only valid with the version of the library that sorted it. The conversion to JSON tolerates the columns
 // that older servers lack.

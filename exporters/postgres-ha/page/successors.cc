@@ -31,7 +31,9 @@ bool IsLongerOnSuccessor(Value leader, Value successor) {
 bool IsLaxerOnSuccessor(Value leader, Value successor) {
   return Amount(successor) < 0 || (Amount(leader) >= 0 && IsHigherOnSuccessor(leader, successor));
 }
-bool IsInstalledAndMissing(Value leader, Value successor) { return leader.ends_with("installed") && successor.empty(); }
+bool IsInstalledAndMissing(Value leader, Value successor) {
+  return leader.ends_with(ReportedProperties::kInstalled) && successor.empty();
+}
 bool HasSameMajorVersion(Value leader, Value successor) {
   return std::floor(Amount(leader) / 10000) == std::floor(Amount(successor) / 10000);
 }
