@@ -296,7 +296,7 @@ pihole_lab() {
   check "pihole: down, frozen ones too; nothing is left" answers "" left "$pihole" ""
 }
 
-check "proxy, HTTP faults, silent DNS and port holder do what they say" "$lab/tools_test"
+check "proxy, HTTP faults, silent DNS and supervisor do what they say" "$lab/tools_test"
 semaphores=$(cat /proc/sysvipc/sem)
 pihole_lab
 redis_lab &

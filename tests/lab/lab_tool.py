@@ -9,7 +9,7 @@ import threading
 def bind(port, kind=socket.SOCK_STREAM):
     """A socket on 127.0.0.1, or on LAB_ADDRESS; port 0 takes a free one. The caller listens."""
     bound = socket.socket(socket.AF_INET, kind)
-    # A known port may be held by hold-ports; an unknown one must be nobody's.
+    # A known port may be reserved by a lab; an unknown one must be nobody's.
     bound.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, int(port != 0))
     bound.bind((os.environ.get("LAB_ADDRESS", "127.0.0.1"), port))
     bound.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -17,7 +17,10 @@ def bind(port, kind=socket.SOCK_STREAM):
 
 
 def bind_anywhere():
-    """A socket on a free port that no client is given by chance, so that it is still free later."""
+    """A socket on a free port that no client is given by chance, so that it is still free later.
+
+    It is bound exclusively and then marked reusable, which keeps other holders away and lets a server listen.
+    """
     for _ in range(10000):
         port = 15000 + int.from_bytes(os.urandom(2), "big") % 17000
         bound = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
