@@ -9,7 +9,7 @@ import loss
 import measured
 import monitoring
 import truth_of_wal
-from rig import labs
+from rig.waiting import wait_for
 
 EVENT_WINDOW_S = 60
 # A change waits for the scrape that sees it, and for the evaluation after that; then it is told.
@@ -66,7 +66,7 @@ def calm(watched):
 def await_told(watched, since, names, seconds):
     """Waits until all of them are told; if they are not, the table shows it."""
     try:
-        labs.wait(seconds, "told", lambda: names <= {
+        wait_for(seconds, "told", lambda: names <= {
             row["labels"]["alertname"] for row in watched.history(since) if row["told"]})
     except TimeoutError:
         pass
@@ -77,8 +77,8 @@ def put_back(lab, exporter, leader):
     began = time.time()
     lab.start(leader)
     measured.ready(lab, exporter)
-    labs.wait(60, "the port for reading leads to a standby",
-              lambda: exporter.scrape().get("ha_service_up", **READ_ROUTE) == 1)
+    wait_for(60, "the port for reading leads to a standby",
+             lambda: exporter.scrape().get("ha_service_up", **READ_ROUTE) == 1)
     return began, time.time()
 
 
@@ -86,7 +86,7 @@ def promoted(writer, leader):
     """When somebody else took the first row."""
     def others():
         return [row.wall for row in writer.taken() if row.member != leader]
-    return labs.wait(90, "another member takes rows", others)[0]
+    return wait_for(90, "another member takes rows", others)[0]
 
 
 def lost_rows(lab, writer, leader):
@@ -183,7 +183,7 @@ def failover(lab, exporter, watched):
 def no_failover(lab, exporter, watched):
     """Patroni is paused when the leader's machine is lost, until the recovery time is missed."""
     lab.patch(lab["SCOPE"], {"pause": True})
-    labs.wait(30, "Patroni is paused", lambda: paused(lab, True))
+    wait_for(30, "Patroni is paused", lambda: paused(lab, True))
     leader, writer = lab.leader(), loss.write_for(lab, 5)
     fault = time.time()
     lab.kill_leader()

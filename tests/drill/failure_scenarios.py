@@ -8,7 +8,7 @@ import measured
 import redis_faults
 import redis_truth
 import route_writer
-from rig import labs
+from rig.waiting import wait_for
 
 REPLICA = "(replica)"  # A placeholder for the member that is the replica at that time.
 GAP_S = 1  # A shorter pause in writes counts as a reconnection, not as an outage.
@@ -48,9 +48,9 @@ def postgres_plugs(lab):
 
 def postgres_ready(lab, exporter):
     measured.ready(lab, exporter)
-    labs.wait(60, "the exporter sees all of etcd, and who could take over", lambda: (p := exporter.scrape())
-              and [value for _, value in p.all("postgres_ha_etcd_up")] == [1, 1, 1]
-              and p.get("postgres_ha_patroni_failover_candidates", target_site="on-premise") == 1)
+    wait_for(60, "the exporter sees all of etcd, and who could take over", lambda: (p := exporter.scrape())
+             and [value for _, value in p.all("postgres_ha_etcd_up")] == [1, 1, 1]
+             and p.get("postgres_ha_patroni_failover_candidates", target_site="on-premise") == 1)
 
 
 KINDS = {
@@ -96,7 +96,7 @@ def pull(lab, kind, servers):
     """Kills the servers. Returns the outcome, and for how long writes failed."""
     client = kind.client(lab)
     try:
-        labs.wait(20, "writes are taken", lambda: taken_after(client, 0))
+        wait_for(20, "writes are taken", lambda: taken_after(client, 0))
         since = time.monotonic()
         for script, *names in servers:
             lab.do(script, "kill", *names)
@@ -138,7 +138,7 @@ def insist(lab, script, *words):
         except subprocess.CalledProcessError:
             return False
         return True
-    labs.wait(90, f"{script} {words[0]}", taken)
+    wait_for(90, f"{script} {words[0]}", taken)
 
 
 def sees(page, series):
@@ -156,7 +156,7 @@ def drill(lab, exporter, name):
             weakness = with_replica(lab, one)
             for script, *words in weakness.begin:
                 lab.do(script, *words)
-            page = labs.wait(60, "the exporter sees that", lambda: (p := exporter.scrape()) and sees(p, weakness.seen) and p)
+            page = wait_for(60, "the exporter sees that", lambda: (p := exporter.scrape()) and sees(p, weakness.seen) and p)
             expected, seconds = said(kind, page, by, gone)
             dead = {(script, *names) for script, verb, *names in weakness.begin if verb == "kill"}
             happened, took = pull(lab, kind, [server for server in servers if server not in dead])

@@ -5,7 +5,7 @@ import os
 import time
 
 import measured
-from rig import labs
+from rig.waiting import wait_for
 
 NOTICED_WITHIN_S = 25  # a canary every 15 s, and what may be a moment's load
 DIRECT, OF_A_ROUTE = 2, 2  # sessions that the exporter may have
@@ -59,7 +59,7 @@ def backends(lab, leader, seconds):
 
 def drill(lab, exporter):
     before, leader = measured.ready(lab, exporter), lab.leader()
-    labs.wait(20, "the canary sings", lambda: canary(exporter, leader) == 1)
+    wait_for(20, "the canary sings", lambda: canary(exporter, leader) == 1)
     begin, most, wrong = time.monotonic(), 0, []
     lab.freeze(leader, "postmaster")
     noticed = None
@@ -75,9 +75,9 @@ def drill(lab, exporter):
         lab.thaw(leader, "postmaster")
     thawed = time.monotonic()
     behind = backends(lab, leader, 3)
-    labs.wait(40, "the canary sings again", lambda: canary(exporter, leader) == 1)
-    labs.wait(5, "the service is up again",
-              lambda: exporter.scrape().get("ha_service_up", **measured.SERVICE) == 1)
+    wait_for(40, "the canary sings again", lambda: canary(exporter, leader) == 1)
+    wait_for(5, "the service is up again",
+             lambda: exporter.scrape().get("ha_service_up", **measured.SERVICE) == 1)
     back = time.monotonic() - thawed
     wrong += changed(exporter.scrape(), before, leader)
     if noticed is None or noticed > NOTICED_WITHIN_S:

@@ -3,7 +3,7 @@ import time
 
 import ground_truth
 import measured
-from rig import labs
+from rig.waiting import wait_for
 
 ERROR_S = 0.3
 
@@ -59,7 +59,7 @@ def link_dead(lab, exporter):
     """The link to the cloud site is dead for 20 s while rows are written."""
     measured.ready(lab, exporter)
     writer = ground_truth.Writer(lab)
-    labs.wait(10, "rows are written", writer.taken)
+    wait_for(10, "rows are written", writer.taken)
     watch = Watch(lab, exporter, writer, "pgc1")
     lab.freeze("pgc1", "walreceiver")
     try:

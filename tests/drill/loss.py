@@ -4,7 +4,7 @@ import time
 import ground_truth
 import measured
 import truth_of_wal
-from rig import labs
+from rig.waiting import wait_for
 
 SECONDS_ERROR, BYTES_ERROR = 0.5, 0.25
 STALLED_S = 2
@@ -24,7 +24,7 @@ def lost_rows(rows, survived):
 def write_for(lab, seconds):
     """A writer that has been at it so long that its pace is known."""
     writer = ground_truth.Writer(lab)
-    labs.wait(10, "rows are written", writer.taken)
+    wait_for(10, "rows are written", writer.taken)
     time.sleep(seconds)
     return writer
 

@@ -1,7 +1,7 @@
 """What the exporter says of the lab, what is wrong with it, and how a drill prints that."""
 import os
 
-from rig import labs
+from rig.waiting import wait_for
 
 SERVICE = {"service": "postgres", "scope": "sentinel"}
 ROUTE = {"service": "postgres_rw", "scope": "sentinel"}
@@ -12,13 +12,13 @@ heads_shown = None
 
 def ready(lab, exporter):
     """Waits until all is well, by HAProxy too, and the exporter says so; returns its page."""
-    labs.wait(120, "the lab is healthy", lab.healthy)
+    wait_for(120, "the lab is healthy", lab.healthy)
     lab.await_routes()
 
     def up():
         page = exporter.scrape()
         return all(page.get("ha_service_up", **s) == 1 for s in (SERVICE, ROUTE)) and page
-    return labs.wait(60, "the exporter sees both services", up)
+    return wait_for(60, "the exporter sees both services", up)
 
 
 def closed(exporter, service, before):
@@ -29,7 +29,7 @@ def closed(exporter, service, before):
         page = exporter.scrape()
         return (page.get("ha_service_up", **service) == 1
                 and page.get("ha_outages_total", **service) == expected) and page
-    return labs.wait(150, f"an outage of {service['service']} is over", over)
+    return wait_for(150, f"an outage of {service['service']} is over", over)
 
 
 def bounds(page, name, **labels):

@@ -3,7 +3,7 @@ import time
 
 import ground_truth
 import measured
-from rig import labs
+from rig.waiting import wait_for
 
 MID_ERROR_S = 0.5
 
@@ -26,7 +26,7 @@ def expected(name, truth):
 def drill(lab, exporter, name):
     before, leader = measured.ready(lab, exporter), lab.leader()
     writer = ground_truth.Writer(lab)
-    labs.wait(10, "rows are written", writer.taken)
+    wait_for(10, "rows are written", writer.taken)
     since = time.monotonic()
     inject(lab, name, leader)
     page = measured.closed(exporter, measured.SERVICE, before)

@@ -6,7 +6,7 @@ import alerting
 import monitoring
 import redis_faults
 import redis_truth
-from rig import labs
+from rig.waiting import wait_for
 
 EVENT_WINDOW_S = alerting.EVENT_WINDOW_S
 RTO_S = 10
@@ -30,14 +30,14 @@ def taken_again(client, since):
         failed = [a for a in list(client.attempts) if a.begin > since and not a.taken]
         after = [a for a in client.taken() if failed and a.begin > failed[0].begin]
         return after and after[0]
-    found = labs.wait(60, "writes are taken again", first)
+    found = wait_for(60, "writes are taken again", first)
     return time.time() - (time.monotonic() - found.end)
 
 
 def kill(lab, exporter, watched):
     """The master's machine is lost, and comes back soon."""
     old, client = lab.master(), redis_truth.Client(lab)
-    labs.wait(10, "keys are written", client.taken)
+    wait_for(10, "keys are written", client.taken)
     fault, since = time.time(), time.monotonic()
     lab.do("redis", "kill", old)
     new = taken_again(client, since)
@@ -56,7 +56,7 @@ def kill(lab, exporter, watched):
 def by_command(lab, exporter, watched):
     """SENTINEL FAILOVER while a client writes: it notices nothing, and loses 11 s of writes."""
     client = redis_truth.Client(lab)
-    labs.wait(10, "keys are written", client.taken)
+    wait_for(10, "keys are written", client.taken)
     fault = time.time()
     lab.do("redis", "failover")
     alerting.await_told(watched, fault, {"RedisWritesLost"}, 90)

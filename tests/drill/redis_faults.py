@@ -4,7 +4,7 @@ import time
 
 import measured
 import redis_truth
-from rig import labs
+from rig.waiting import wait_for
 
 SERVICE = {"service": "redis", "scope": "mymaster"}
 SCOPE = {"master_name": "mymaster"}
@@ -25,7 +25,7 @@ def ready(lab, exporter):
         return (page.get("ha_service_up", **SERVICE) == 1
                 and page.get("redis_sentinel_failover_possible", **SCOPE) == 1
                 and len(page.all("redis_sentinel_node_up", **SCOPE)) == 3) and page
-    return labs.wait(60, "the exporter sees all", well)
+    return wait_for(60, "the exporter sees all", well)
 
 
 class Truth:
@@ -39,7 +39,7 @@ class Truth:
             self.clients.append(redis_truth.Client(lab, fixed=old))
         self.roles = [redis_truth.Roles(lab, node) for node in lab.nodes]
         for client in self.clients:
-            labs.wait(10, "keys are written", client.taken)
+            wait_for(10, "keys are written", client.taken)
 
     def stop(self):
         for watcher in self.clients + self.roles:
@@ -51,8 +51,8 @@ def two_are_masters(truth):
 
 
 def until_one_is_left(truth):
-    labs.wait(40, "two masters", lambda: two_are_masters(truth))
-    labs.wait(60, "one of them gave way", lambda: not two_are_masters(truth))
+    wait_for(40, "two masters", lambda: two_are_masters(truth))
+    wait_for(60, "one of them gave way", lambda: not two_are_masters(truth))
     time.sleep(3)
 
 

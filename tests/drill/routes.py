@@ -3,7 +3,7 @@ import time
 
 import measured
 import route_writer
-from rig import labs
+from rig.waiting import wait_for
 
 MID_ERROR_S, WRONG_ROLE_ERROR_S = 1.0, 0.5
 WRONG_ROLE = {"session": "fresh", "route": "rw", "state": "wrong_role"}
@@ -13,7 +13,7 @@ PHASES = ("detect", "elect", "promote", "route")
 def drill(lab, exporter, name):
     before, leader = measured.ready(lab, exporter), lab.leader()
     writer = route_writer.RouteWriter(lab)
-    labs.wait(10, "rows are written", lambda: len(writer.attempts) > 50)
+    wait_for(10, "rows are written", lambda: len(writer.attempts) > 50)
     since = time.monotonic()
     if name == "route-switchover":
         lab.switch_over()

@@ -4,8 +4,8 @@ import time
 
 import measured
 import site_truth
-from rig import labs
 from rig.site_lab import SiteLab
+from rig.waiting import wait_for
 
 SITE, OTHER = "on-premise", "cloud"
 PACE_S, TIMEOUT_S = 1, 1            # These match the lab's configuration.
@@ -35,7 +35,7 @@ def ready(lab, exporter):
         page = exporter.scrape()
         return (page.get("site_mode", mode="normal") == 1 and all(leads_home(page, r) for r in lab.resolvers)
                 and all(page.get("ha_service_up", **scope_of(who)) == 1 for who in everybody)) and page
-    return labs.wait(30 + 2 * int(lab["PINNED_TTL"]), "all is normal", well)
+    return wait_for(30 + 2 * int(lab["PINNED_TTL"]), "all is normal", well)
 
 
 class Watch:
@@ -57,7 +57,7 @@ class Watch:
         def holds():
             page = self.page()
             return condition(page) and page
-        return labs.wait(seconds, what, holds)
+        return wait_for(seconds, what, holds)
 
 
 def over(before, who):
@@ -125,7 +125,7 @@ def lose(lab, exporter, name, strict=True):
     clients = [site_truth.Client(lab, who) for who in (SITE, *lab.resolvers)]
     try:
         for client in clients:
-            labs.wait(10, "clients are served", client.taken)
+            wait_for(10, "clients are served", client.taken)
         time.sleep(3)
         since, began = time.monotonic(), time.time()
         lab.do("site", verb, SITE, *state)
@@ -156,7 +156,7 @@ def isolated(lab, exporter):
     before = ready(lab, exporter)
     lab.do("site", "cut", "observer")
     try:
-        labs.wait(30, "it knows that it is alone", lambda: exporter.scrape().get("site_observer_isolated") == 1)
+        wait_for(30, "it knows that it is alone", lambda: exporter.scrape().get("site_observer_isolated") == 1)
         time.sleep(20)
         alone = exporter.scrape()
     finally:

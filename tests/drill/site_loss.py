@@ -6,7 +6,7 @@ import measured
 import outages
 import split
 import truth_of_wal
-from rig import labs
+from rig.waiting import wait_for
 
 SPLIT_ERROR_S = 0.5
 LOOKS = 4  # at the growing seconds of split brain, every few seconds
@@ -78,7 +78,7 @@ def counted(exporter, before):
 def returned(lab, exporter, writer, since):
     """Both sites write: what is counted grows as the truth does."""
     before, wrong = exporter.scrape(), []
-    labs.wait(120, "the old site writes", lab.leader)
+    wait_for(120, "the old site writes", lab.leader)
     old = lab.leader()
     time.sleep(5)
     for _ in range(LOOKS):
@@ -100,8 +100,8 @@ def fenced(lab, exporter, writer, old, before, since):
     """The old site gives way."""
     for member in ("pg1", "pg2"):
         lab.kill(member)
-    labs.wait(20, "no split brain is shown",
-              lambda: exporter.scrape().get("ha_split_brain", **measured.SERVICE) == 0)
+    wait_for(20, "no split brain is shown",
+             lambda: exporter.scrape().get("ha_split_brain", **measured.SERVICE) == 0)
     time.sleep(3)
     page, grown, _ = counted(exporter, before)
     time.sleep(3)

@@ -4,7 +4,7 @@ import time
 import loss
 import measured
 import truth_of_wal
-from rig import labs
+from rig.waiting import wait_for
 
 SECONDS_ERROR = 0.5
 BOTH_S = 8
@@ -44,12 +44,12 @@ def drill(lab, exporter):
     first, since = writer.taken()[0].number, time.monotonic()
     lab.freeze(leader, "patroni")
     try:
-        labs.wait(90, "both take writes", lambda: writable(lab, heir))
+        wait_for(90, "both take writes", lambda: writable(lab, heir))
         time.sleep(BOTH_S)
         shown = exporter.scrape().get("ha_split_brain", **measured.SERVICE)
     finally:
         lab.thaw(leader, "patroni")
-    labs.wait(120, "one gave way", lambda: healed(lab))
+    wait_for(120, "one gave way", lambda: healed(lab))
     time.sleep(5)
     writer.stop()
     page, left = exporter.scrape(), lab.leader()

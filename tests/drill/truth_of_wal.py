@@ -4,8 +4,8 @@ import re
 import subprocess
 import urllib.request
 
-from rig import labs
 from rig.postgres import postgres_bin
+from rig.waiting import wait_for
 
 RECORD = re.compile(r"len \(rec/tot\): +\d+/ +(\d+), tx: +\d+, lsn: ([0-9A-F]+/[0-9A-F]+)")
 
@@ -39,7 +39,7 @@ def switched_at(lab, survivor, timeline):
     def ended():
         with urllib.request.urlopen(url, timeout=5) as answer:
             return [line[1] for line in json.load(answer) if line[0] == timeline]
-    return labs.wait(40, f"the history of {survivor} tells of timeline {timeline}", ended)[-1]
+    return wait_for(40, f"the history of {survivor} tells of timeline {timeline}", ended)[-1]
 
 
 def present(lab, member, since):

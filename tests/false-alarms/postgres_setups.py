@@ -4,16 +4,15 @@ import functools
 import signal
 from typing import Any, Sequence
 
-from rig import ROOT
 from rig.certificates import Authority
 from rig.postgres import (PASSWORD, POOLER_PORT, Postgres, Settings, add_pgbouncer, alter_system, hold_sessions, members_entry,
                           postgres_bin, postgres_config, sql, sql_in_background, tls_settings)
+from rig.proxies import TCP_PROXY
 from rig.waiting import until
 from scene import Scene, Start, Step, add, staged
 
 setup = functools.partial(staged, "postgres-ha")
 
-TCP_PROXY = ROOT + "/tests/lab/tcp-proxy"
 SETTINGS = {"max_connections": 40, "autovacuum": "on"}
 SCRAM = ("local all all scram-sha-256", "host all all all scram-sha-256", "host replication all all scram-sha-256")
 # These add to the rig's roles, of which `exporter` has the rights that the manual requires, and `visitor` none.

@@ -7,7 +7,6 @@ import pathlib
 import socket
 import subprocess
 
-from rig import labs
 from rig.certificates import Authority
 from rig.host import Host
 from rig.name_servers import add_dnsmasq
@@ -16,6 +15,7 @@ from rig.postgres import Postgres, tls_settings
 from rig.proxies import add_haproxy
 from rig.redis import RedisDeployment, Settings
 from rig.s3_lab import S3Lab
+from rig.waiting import wait_for
 
 NAME = "server.test"
 NAME_SERVER = "127.0.0.53"
@@ -40,7 +40,7 @@ class TlsServers(contextlib.ExitStack):
         for host in (front, self.host):
             self.callback(host.shut_down)
         add_dnsmasq(front, ["bind-interfaces", f"listen-address={NAME_SERVER}", "local=/test/", f"host-record={NAME},127.0.0.1"])
-        labs.wait(30, f"{NAME} resolves", lambda: subprocess.run(["getent", "hosts", NAME], capture_output=True).stdout)
+        wait_for(30, f"{NAME} resolves", lambda: subprocess.run(["getent", "hosts", NAME], capture_output=True).stdout)
         authority = Authority(front)
         self.ca = authority.file
         RedisDeployment([self.host], [self.host], Settings(quorum=1, hostnames=True, password=False, authority=authority))
@@ -49,7 +49,7 @@ class TlsServers(contextlib.ExitStack):
         self.start_haproxy(front, certificate)  # Port 443 needs root.
         self.s3.do("s3-put", "file", "backups", "orders.sql", self.host.write("orders.sql", DUMP))
         for port in (5432, 6379, 26379, 443, 8443, 9000):
-            labs.wait(60, f"port {port} is open", lambda: listens(port))
+            wait_for(60, f"port {port} is open", lambda: listens(port))
 
     def start_haproxy(self, host, certificate):
         actions = {443: "http-request return status 200", 9000: f"server s3 127.0.0.1:{self.s3['S3_PORT']}",

@@ -3,11 +3,11 @@ import contextlib
 import re
 import urllib.error
 
-from . import labs
 from .exporter import Exporter as ProgramUnderTest
 from .exporter import WebService
 from .host import Host, loopback
 from .postgres import Postgres, connect
+from .waiting import wait_for
 
 PEER = "prometheus-postgres-exporter"
 # Before version 0.13, postgres_exporter has table statistics only as custom queries, which its package includes.
@@ -67,7 +67,7 @@ class Exporter(ProgramUnderTest):
                 pages[:] = [self.probe(member)]
             return pages and condition(pages[0])
         try:
-            labs.wait(120, what, holds)
+            wait_for(120, what, holds)
         except TimeoutError as error:
             state = re.findall(r"^(?:# (?!HELP|TYPE)|pg_up|pg_scrape_collector_success.* 0$).*",
                                pages[0].text if pages else "", re.MULTILINE)

@@ -1,10 +1,14 @@
-"""HAProxy, and keepalived for an address that several machines share."""
+"""HAProxy, keepalived for an address that several machines share, and a slow link."""
+import os
 import socket
+import subprocess
 from typing import Sequence
 
+from . import ROOT
 from .host import Host
 
 VIRTUAL_ADDRESS = "10.77.2.1"
+TCP_PROXY = ROOT + "/tests/lab/tcp-proxy"
 
 
 def add_haproxy(machine: Host, sections: str, small: bool = True) -> None:
@@ -43,3 +47,16 @@ vrrp_instance shared {{
                       " --pid=$PWD/keepalived.pid --vrrp_pid=$PWD/vrrp.pid")
         machine.add_service("keepalived", ["sh", "-c", keepalived], user="root")
     return address
+
+
+class Link:
+    """A proxy for a local port, on which a round trip takes longer. The options are those of TCP_PROXY."""
+
+    def __init__(self, port: int, delay_ms: float, *options: str) -> None:
+        self.process = subprocess.Popen([TCP_PROXY, "0", str(port), "--delay-ms", str(delay_ms), *options], stdout=subprocess.PIPE,
+                                        text=True, env=os.environ | {"LAB_PARENT": str(os.getpid())})
+        self.port = int(self.process.stdout.readline())
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.communicate()

@@ -10,19 +10,25 @@ from typing import Any, Callable, Mapping, Optional, Sequence, TypeVar
 T = TypeVar("T")
 
 
-def until(what: str, condition: Callable[[], Optional[T]], seconds: float = 180, pause: float = 0.5) -> T:
-    """Returns the first true result. An exception counts as "not yet", and the last one is reported."""
+def until(what: str, condition: Callable[[], Optional[T]], seconds: float = 180, pause: float = 0.5,
+          tolerated: tuple[type[Exception], ...] = (Exception,)) -> T:
+    """Returns the first true result. A tolerated exception counts as "not yet", and the last one is reported."""
     deadline = time.monotonic() + seconds
     error = ""
     while True:
         try:
             if result := condition():
                 return result
-        except Exception as caught:
+        except tolerated as caught:
             error = f" ({' '.join(str(caught).split())})"
         if time.monotonic() >= deadline:
             raise TimeoutError(f"not within the deadline of {seconds:.0f} s: {what}{error}")
         time.sleep(pause)
+
+
+def wait_for(seconds: float, what: str, condition: Callable[[], Optional[T]]) -> T:
+    """Is for conditions that must not raise, such as the scrape of a running exporter. Any exception ends the wait."""
+    return until(what, condition, seconds, pause=0.1, tolerated=())
 
 
 def execute(command: Sequence[str], stdin: str = "", environment: Optional[Mapping[str, str]] = None) -> str:
