@@ -18,8 +18,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr std::size_t kPieceBytes = 256 << 10, kMaxList = 64 << 20;
-constexpr Duration kPieceAtMost = 30s, kListAtMost = 2min;
+constexpr std::size_t kPieceBytes = 256 << 10, kMaxTocFileBytes = 64 << 20;
+constexpr Duration kPieceAtMost = 30s, kListPartsTimeout = 2min;
 
 using Parts = std::map<std::string, BackupFile>;
 
@@ -37,7 +37,7 @@ absl::StatusOr<Parts> PartsOf(const BackupFile& whole, Source& source, const Rea
                        : file->name.size() == whole.name.size() && PieceOf(file->name, true)))
           parts.emplace(file->name, *file);
       },
-      Deadline::In(kListAtMost));
+      Deadline::In(kListPartsTimeout));
   if (!listed.ok()) return listed;
   for (const auto& folder : source.unlisted())
     if (common.starts_with(folder.name + "/")) return folder.status;
@@ -51,7 +51,7 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
   if (list == parts.end())
     return Finding{FileState::kIncomplete, dump.bytes, {}, "toc.dat is missing, which pg_dump writes last"};
   std::string text;
-  auto keep = [&](std::string_view piece) { return text.append(piece).size() < kMaxList; };
+  auto keep = [&](std::string_view piece) { return text.append(piece).size() < kMaxTocFileBytes; };
   if (auto read = reader.Read(list->second, keep); !read.ok()) return read;
   auto toc = MakeCustomDumpDecoder();
   const FileState state = IsToc(text) ? toc->Add(text, [](std::string_view) {}) : FileState::kWrongFormat;

@@ -64,8 +64,8 @@ std::string SharedBy(const std::vector<std::string>& addresses) {
 }
 
 void Remember(const std::string& address, std::set<std::string>& addresses) {
-  constexpr std::size_t kMost = 64;  // A server may return a new address each time.
-  if (addresses.size() >= kMost) addresses.clear();
+  constexpr std::size_t kMaxAddresses = 64;  // A server may return a new address each time.
+  if (addresses.size() >= kMaxAddresses) addresses.clear();
   addresses.insert(address);
 }
 

@@ -28,7 +28,7 @@ const PiholeSnapshot* PiholeAt(const UpstreamUse& upstream, const PiholeSnapshot
   return nullptr;
 }
 
-std::vector<ServicePart> PartsOf(const PiholesSnapshot& snapshot) {
+std::vector<ServicePart> ServicePartsOf(const PiholesSnapshot& snapshot) {
   std::vector<ServicePart> parts;
   std::set<std::string> machines, upstreams;
   for (auto& pihole : snapshot.piholes) {
@@ -254,6 +254,6 @@ class DnsChecklist {
 }  // namespace
 
 std::vector<Forecast> Forecasts(const PiholesSnapshot& snapshot) {
-  return ForecastEach(snapshot.all, PartsOf(snapshot), snapshot.now.at,
+  return ForecastEach(snapshot.all, ServicePartsOf(snapshot), snapshot.now.at,
                       [&](const FailedSet& gone, Checklist& list) { DnsChecklist(snapshot, gone).Fill(list); });
 }

@@ -19,10 +19,10 @@ const Metric kGhostReplicas("redis_sentinel_ghost_replicas", Type::kGauge,
                             "every Sentinel that lists them considers them down or has never reached them, and "
                             "the master does not list them.",
                             "master_name");
-const Metric kUnknown("redis_sentinel_unknown_replicas", Type::kGauge,
-                      "Replicas that are connected to the master but not listed by any Sentinel. Either the "
-                      "Sentinels do not know them, or they have replica-announced no and may still be promoted.",
-                      "master_name");
+const Metric kUnknownReplicas("redis_sentinel_unknown_replicas", Type::kGauge,
+                              "Replicas that are connected to the master but not listed by any Sentinel. Either the "
+                              "Sentinels do not know them, or they have replica-announced no and may still be promoted.",
+                              "master_name");
 const Metric kLoop("redis_sentinel_replication_loop", Type::kGauge,
                    "Whether some replicas follow each other in a loop, so that none of them has a "
                    "master.",
@@ -70,7 +70,7 @@ void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& o
   };
   out.Add(kGhostSentinels, {nodes.master_name}, count(sentinels));
   out.Add(kGhostReplicas, {nodes.master_name}, count(replicas));
-  if (master != nullptr && master->replicas) out.Add(kUnknown, {nodes.master_name}, unknown);
+  if (master != nullptr && master->replicas) out.Add(kUnknownReplicas, {nodes.master_name}, unknown);
 }
 
 void ShowLoop(const WatchedNodes& nodes, Samples& out) {

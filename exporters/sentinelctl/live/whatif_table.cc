@@ -59,7 +59,7 @@ std::string TookOverText(const Successor& successor) {
   return successor.name + " last took over " + AgoText(*successor.took_over_unix_seconds, Now::Read()) + ".";
 }
 
-std::string ServiceName(const ReportedForecast& forecast) {
+std::string ServiceText(const ReportedForecast& forecast) {
   return forecast.service + " " + forecast.scope +
          (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
 }
@@ -71,7 +71,7 @@ bool HasNoImpact(const Forecast& forecast) {
 // One row for each failure, which names its services.
 std::vector<TextRow> FoldedRows(const std::vector<ReportedForecast>& harmless) {
   std::map<std::string, std::set<std::string>> services;
-  for (const ReportedForecast& forecast : harmless) services[FailureName(forecast)].insert(ServiceName(forecast));
+  for (const ReportedForecast& forecast : harmless) services[FailureName(forecast)].insert(ServiceText(forecast));
   std::vector<TextRow> rows;
   for (const ReportedForecast& forecast : harmless) {
     const auto failure = services.extract(FailureName(forecast));
@@ -128,7 +128,7 @@ std::string ForecastTable(std::vector<ReportedForecast> forecasts, bool explain)
                                             [&](auto& forecast) { return explain || !HasNoImpact(forecast); });
   std::vector<TextRow> rows = {{"IF THIS FAILS", "SERVICE", "THEN", ""}};
   for (auto forecast = forecasts.begin(); forecast != folded; ++forecast)
-    rows.push_back({FailureName(*forecast), ServiceName(*forecast), ImpactText(*forecast), ForecastDetails(*forecast)});
+    rows.push_back({FailureName(*forecast), ServiceText(*forecast), ImpactText(*forecast), ForecastDetails(*forecast)});
   for (TextRow& row : FoldedRows({folded, forecasts.end()})) rows.push_back(std::move(row));
   const std::vector<std::string> lines = AlignColumns(rows);
   std::string text = lines[0];
@@ -140,7 +140,7 @@ std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts) {
   std::map<std::string, std::set<std::string>> services;  // By assumption.
   for (const ReportedForecast& forecast : forecasts)
     if (forecast.after <= After::kTakesOver)
-      for (const std::string& assumption : forecast.assumptions) services[assumption].insert(ServiceName(forecast));
+      for (const std::string& assumption : forecast.assumptions) services[assumption].insert(ServiceText(forecast));
   std::string text = services.empty() ? "" : "\nAssumed, and not checked:\n";
   for (auto& [assumption, names] : services)
     text += "- " + assumption + " (" + Joined({names.begin(), names.end()}) + ")\n";
@@ -155,13 +155,13 @@ std::string AnswerSentence(Result result, const std::vector<std::string>& names,
     const auto longest = std::ranges::max_element(forecasts, {}, &Forecast::seconds);
     const std::string yes = "Yes: " + subject + " may be switched off";
     if (longest == forecasts.end() || longest->seconds.value_or(0) == 0) return yes + ", without impact.";
-    return yes + ". Clients of " + ServiceName(*longest) + " wait up to " + RoundedInWords(*longest->seconds) + ".";
+    return yes + ". Clients of " + ServiceText(*longest) + " wait up to " + RoundedInWords(*longest->seconds) + ".";
   }
   const auto obstacle =
       std::ranges::find_if(forecasts, [&](const Forecast& forecast) { return ResultOf(forecast) == result; });
   const std::string answer = result == Result::kNo ? "No: " : "Unknown: ";
   if (obstacle == forecasts.end()) return answer + gap + ".";
-  return answer + "do not switch off " + FailureName(*obstacle) + " yet, because of " + ServiceName(*obstacle) + ": " +
+  return answer + "do not switch off " + FailureName(*obstacle) + " yet, because of " + ServiceText(*obstacle) + ": " +
          ForecastDetails(*obstacle);
 }
 
