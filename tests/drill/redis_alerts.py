@@ -11,7 +11,6 @@ from rig.waiting import wait_for
 EVENT_WINDOW_S = alerting.EVENT_WINDOW_S
 RTO_S = 10
 AWAY_S = 20    # less than until a replica counts as missing
-LATE_S = 4     # until all Sentinels that are left know, or a failover is over
 DEMOTED_S = 12  # until the old master is a replica
 
 
@@ -76,8 +75,9 @@ def impossible(lab, exporter, watched):
     old, fault = lab.master(), time.time()
     for server in ("s1", "s3", old):
         lab.do("redis", "kill", server)
-    alerting.await_told(watched, fault, {"RedisNoMaster", "RedisRtoMissed",
-                                         "RedisFailoverNotPossible"}, 150)
+    alerting.await_told(watched, fault, {"RedisNoMaster", "RedisRtoMissed"}, 150)
+    # The incident pages once: RedisNoMaster has to hold this alert back for longer than it waits.
+    time.sleep(watched.rules()["RedisFailoverNotPossible"]["duration"])
     began = time.time()
     for server in (old, "s1", "s3"):
         lab.do("redis", "start", server)
@@ -89,8 +89,7 @@ def impossible(lab, exporter, watched):
     return alerting.table(watched, "impossible", fault, [
         alerting.Expected("RedisRtoMissed", "redis", alerting.at(fault, RTO_S, RTO_S + 1), over),
         alerting.Expected("RedisNoMaster", "redis", alerting.at(
-            fault, RTO_S + alerting.MARGIN_S, RTO_S + alerting.MARGIN_S + 1), up),
-        alerting.Expected("RedisFailoverNotPossible", "", alerting.at(fault, 0, LATE_S), up)])
+            fault, RTO_S + alerting.MARGIN_S, RTO_S + alerting.MARGIN_S + 1), up)])
 
 
 def drill(lab, exporter):
