@@ -42,6 +42,18 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
+if(CMAKE_BUILD_TYPE STREQUAL "Quick")
+  # Larger batches repeat fewer templates, and a compiler that collects its garbage late is faster. Each compiler then
+  # needs over 2 GB, so the memory limits how many run at once.
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 30)
+  cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
+  math(EXPR compilers "(${memory_mb} + 2999) / 3000")
+  set(CMAKE_JOB_POOLS compilers=${compilers})
+  set(CMAKE_JOB_POOL_COMPILE compilers)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options("SHELL:--param ggc-min-heapsize=1000000" "SHELL:--param ggc-min-expand=400")
+  endif()
+endif()
 
 # Every compiler and linker flag of the project.
 add_library(flags INTERFACE)

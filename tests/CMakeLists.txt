@@ -64,7 +64,7 @@ target_link_libraries(test_kit PUBLIC test_flags common)
 precompiled(test_kit test_headers)
 function(test_program name)
   add_executable(${name} ${ARGN})
-  set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # their headers cost as much as they do
+  set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 40)  # their headers cost as much as they do
   target_link_libraries(${name} PRIVATE test_kit)
   if(NOT name MATCHES "_simulation_test$")  # These are optimised, and the precompiled header is not.
     precompiled(${name} test_headers)
