@@ -26,9 +26,13 @@ def read(pid: int, name: str) -> str:
 
 
 def status(pid: int) -> list[str]:
-    """Returns the fields of /proc/PID/stat from the state on, or none if the process has ended."""
+    """Returns the fields of /proc/PID/stat from the state on, or none if the process has ended.
+
+    The main thread can be a zombie while other threads still hold the sockets and locks.
+    """
     fields = read(pid, "stat").rpartition(") ")[2].split()
-    return fields if fields and fields[0] not in "ZX" else []
+    has_ended = not fields or (fields[0] in "ZX" and int(fields[17]) <= 1)
+    return [] if has_ended else fields
 
 
 def start_time(pid: int) -> Optional[str]:
