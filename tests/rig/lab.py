@@ -7,8 +7,9 @@ Everything of a lab is in its directory:
   run/       SERVER.json with its services, and SERVER.pid, which is only for readers
   secrets/   passwords, which only the user who started the lab can read
 
-A process belongs to a server if its environment has LAB_SERVER=DIR/SERVER. PostgreSQL overwrites its environment, and is
-recognised by its working directory. So orphans are found, and no process ID is trusted that may have been used again.
+A process belongs to a server if it is recorded with its start time, or if its environment has LAB_SERVER=DIR/SERVER.
+PostgreSQL overwrites its environment, and is recognised by its working directory. So orphans are found, and no process ID is
+trusted that may have been used again.
 If the caller is root, the servers run as the user postgres. Only separate machines need root.
 """
 import glob
@@ -45,13 +46,23 @@ def is_postgres(pid: int) -> bool:
     return os.path.basename(os.readlink(f"/proc/{pid}/exe")).startswith("postgres")
 
 
-def processes_in(directory: str) -> list[int]:
-    """Returns the processes of a server, or of all servers of a lab."""
+def read_record(path: str) -> dict[str, list]:
+    """Returns the command, the stop signal, the user and the main process of each service."""
+    with suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
+        return json.load(file)
+    return {}
+
+
+def processes_in(directory: str, records: str) -> list[int]:
+    """Returns the processes of a server, or of all servers of a lab. `records` is a pattern for their files in run/."""
     def belongs(pid: int) -> object:
         if is_postgres(pid) and os.readlink(f"/proc/{pid}/cwd").startswith(directory + "/"):
             return True
         return re.search(f"(^|\0)LAB_SERVER={re.escape(directory)}[/\0]", processes.read(pid, "environ"))
-    return processes.find(belongs)
+
+    # A process has no environment during an exec, and a service begins with several of those.
+    recorded = [processes.Adopted(*process) for path in glob.glob(records) for *_, process in read_record(path).values()]
+    return sorted({*processes.find(belongs), *(process.pid for process in recorded if process.poll() is None)})
 
 
 def remove_shared_memory(data_directories: str) -> None:
@@ -73,9 +84,7 @@ class Server(Host):
         self.environment = lab.environment
         self._network = network
         self._record = lab.path(f"run/{name}.json")
-        self._recorded = {}
-        with suppress(FileNotFoundError), open(self._record, encoding="utf-8") as file:
-            self._recorded = json.load(file)
+        self._recorded = read_record(self._record)
         for service, (command, stop_signal, user, process) in self._recorded.items():
             self.services[service] = Service(command, signal.Signals(stop_signal), user, processes.Adopted(*process))
 
@@ -83,7 +92,7 @@ class Server(Host):
         return self.lab.path(f"log/{self.name}.log")
 
     def processes(self) -> list[int]:
-        return processes_in(self.directory)
+        return processes_in(self.directory, self._record)
 
     def postmaster(self) -> list[int]:
         """Returns the main process of the PostgreSQL in the directory "data", if it runs."""
@@ -239,7 +248,7 @@ class Lab:
     def down(self) -> None:
         """Ends every process of the lab, also frozen ones, and removes its directory."""
         if self.exists():
-            processes.kill_all(lambda: processes_in(self.directory))
+            processes.kill_all(lambda: processes_in(self.directory, self.path("run/*.json")))
             remove_shared_memory(self.path("*/*"))
             execute(["rm", "-rf", self.directory])
 
