@@ -43,7 +43,7 @@ def wait(what: str, condition: Callable[[], Any], seconds: float = 60) -> Any:
 
 
 def is_postgres(pid: int) -> bool:
-    return os.path.basename(os.readlink(f"/proc/{pid}/exe")).startswith("postgres")
+    return os.readlink(f"/proc/{pid}/exe").removesuffix(" (deleted)").endswith("/postgres")
 
 
 def read_record(path: str) -> dict[str, list]:
