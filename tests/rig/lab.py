@@ -130,7 +130,11 @@ class Server(Host):
     def limit_files(self, size: str) -> None:
         """Imitates a full disk with the size "1", and ends that with "unlimited"."""
         for pid in self.processes():
-            self.run("prlimit", f"--pid={pid}", f"--fsize={size}:")  # Root may lack the right to limit another user.
+            try:
+                self.run("prlimit", f"--pid={pid}", f"--fsize={size}:")  # Root may lack the right to limit another user.
+            except RuntimeError:
+                if processes.status(pid):  # A child, such as that of BGSAVE, may have ended meanwhile.
+                    raise
 
     def detach(self, command: Sequence[str], **options: Any) -> subprocess.Popen:
         """Starts a process of this server that outlives the caller's terminal, and holds none of its descriptors."""
@@ -237,8 +241,8 @@ class Lab:
         """Opens a new lab. If the block fails, it prints the ends of the logs and removes the lab."""
         if self.exists():
             raise RuntimeError(f"{self.directory}: a lab is there already")
-        self.open()
         try:
+            self.open()
             yield
         except BaseException:
             subprocess.run(["tail", "-n", "15", "/dev/null", *sorted(glob.glob(self.path("log/*.log")))], stdout=2, timeout=60)

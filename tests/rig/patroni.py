@@ -38,7 +38,8 @@ def is_etcd_healthy(host: Host) -> bool:
     return False
 
 
-def start_etcd(hosts: Sequence[Host], election_timeout_seconds: float = 1, flags: Sequence[str] = ()) -> None:
+def start_etcd(hosts: Sequence[Host], election_timeout_seconds: float = 1, flags: Sequence[str] = (),
+               seconds: float = 180) -> None:
     peers = ",".join(f"{host.name}=http://{host.endpoint(2380)}" for host in hosts)
     for host in hosts:
         host.add_service("etcd", [
@@ -47,7 +48,7 @@ def start_etcd(hosts: Sequence[Host], election_timeout_seconds: float = 1, flags
             f"--listen-peer-urls=http://{host.listen_on(2380)}", f"--initial-advertise-peer-urls=http://{host.endpoint(2380)}",
             f"--initial-cluster={peers}", f"--election-timeout={1000 * election_timeout_seconds:.0f}",
             f"--heartbeat-interval={200 * election_timeout_seconds:.0f}", *flags])
-    until("etcd is healthy", lambda: all(map(is_etcd_healthy, hosts)), pause=0.2)
+    until("etcd is healthy", lambda: all(map(is_etcd_healthy, hosts)), seconds, pause=0.2)
 
 
 def start_consul(servers: Sequence[Machine], members: Sequence[Machine], election_timeout_seconds: float) -> None:

@@ -70,7 +70,7 @@ class PostgresLab(Lab):
         servers = [self.etcd(number) for number in ETCD_MEMBERS]
         urls = {f"{server.name.upper()}_URL": "http://" + server.endpoint(2379) for server in servers}
         self.publish(**urls, ETCD_URLS=",".join(urls.values()))
-        start_etcd(servers, flags=["--initial-cluster-token=" + self.directory, "--heartbeat-interval=100"])
+        start_etcd(servers, flags=["--initial-cluster-token=" + self.directory, "--heartbeat-interval=100"], seconds=60)
 
     def start_etcd(self, number: str) -> None:
         server = self.etcd(number)
