@@ -25,7 +25,7 @@ class Database:
         password = self.lab.secret(self.server.name)
         self.server.write("pass", f"*:*:*:*:{password}\n", 0o600)
         initdb(self.server, self.programs, options=["--locale=C.UTF-8", "--auth=scram-sha-256",
-                                                    "--pwfile=" + self.server.write("secret", password), *options])
+                                                    "--pwfile=" + self.server.write("secret", password, 0o600), *options])
 
     def start(self, **settings: object) -> None:
         """The settings are on the command line, so that no backup contains them."""

@@ -190,7 +190,8 @@ class Cluster:
                      *defaults],
                     ["listen stats", "mode http", "stats enable", "stats uri /", *stats]]
         for name, (port, request) in self.routes.items():
-            sections.append(["listen " + name, "bind " + proxy.listen_on(port), "option httpchk " + request, checks, *servers])
+            sections.append(["listen " + name, "bind " + proxy.listen_on(port), "option httpchk " + request,
+                             "http-check expect status 200", checks, *servers])
         add_haproxy(proxy, "".join("\n  ".join(lines) + "\n" for lines in sections))
 
     def _create_data(self) -> None:
