@@ -25,6 +25,7 @@ class Authority:
         self.file = host.path(name + ".pem")
         if not exists:
             host.run(*NEW_CERTIFICATE, "-days", str(days), "-subj", "/CN=" + name, "-keyout", self._key, "-out", self.file,
+                     "-addext", "keyUsage=critical,keyCertSign,cRLSign",  # Python 3.13 rejects an authority without it.
                      *(["-CA", issuer.file, "-CAkey", issuer._key] if issuer else []))
 
     def issue(self, server: Host, names: Sequence[str] = (), expires_in_seconds: int = 90 * DAY_SECONDS,
