@@ -1,5 +1,6 @@
 """The process supervisor: a directory, and the services that run in it."""
 import os
+import pwd
 import resource
 import shutil
 import signal
@@ -166,7 +167,7 @@ class Host:
 
     def _inside(self, command: Sequence[str], user: str) -> list[str]:
         changes_user = user != "root" and os.geteuid() == 0
-        identity = ["--reuid", user, "--regid", user, "--init-groups"] if changes_user else []
+        identity = ["--reuid", user, "--regid", str(pwd.getpwnam(user).pw_gid), "--init-groups"] if changes_user else []
         return [*self._launcher(), *identity, "env", "--chdir", self.directory,
                 "--ignore-signal=XFSZ",  # A full disk must cause an error, not a signal.
                 f"HOME={self.directory}", *command]

@@ -10,11 +10,12 @@ Everything of a lab is in its directory:
 A process belongs to a server if it is recorded with its start time, or if its environment has LAB_SERVER=DIR/SERVER.
 PostgreSQL overwrites its environment, and is recognised by its working directory. So orphans are found, and no process ID is
 trusted that may have been used again.
-If the caller is root, the servers run as the user postgres. Only separate machines need root.
+If the caller is root, the servers run as the user postgres, or else as nobody. Only separate machines need root.
 """
 import glob
 import json
 import os
+import pwd
 import re
 import shutil
 import signal
@@ -40,6 +41,13 @@ _detached: list[subprocess.Popen] = []  # Python would warn if they were dropped
 
 def wait(what: str, condition: Callable[[], Any], seconds: float = 60) -> Any:
     return until(what, condition, seconds, pause=0.1)
+
+
+def server_user() -> str:
+    """A demo without PostgreSQL does not install the package that creates the user postgres."""
+    with suppress(KeyError):
+        return pwd.getpwnam("postgres").pw_name
+    return "nobody"
 
 
 def is_postgres(pid: int) -> bool:
@@ -79,7 +87,7 @@ class Server(Host):
 
     def __init__(self, lab: "Lab", name: str, address: str, network: Optional[str]) -> None:
         os.makedirs(lab.path(name), 0o700, exist_ok=True)
-        super().__init__(name, address, lab.path(name), "postgres")
+        super().__init__(name, address, lab.path(name), server_user())
         self.lab = lab
         self.environment = lab.environment
         self._network = network
@@ -223,10 +231,10 @@ class Lab:
         self.publish(DIR=self.directory, PIDS=self.path("run"), LOGS=self.path("log"), PROGRAMS=self.option("PROGRAMS"),
                      SPREAD=self.option("SPREAD"))
         try:
-            Host("log", "", self.path("log"), "postgres").run("true")
+            Host("log", "", self.path("log"), server_user()).run("true")
         except RuntimeError:
             self.down()
-            raise RuntimeError(f"{self.directory}: the user postgres cannot reach it") from None
+            raise RuntimeError(f"{self.directory}: the user {server_user()} cannot reach it") from None
         if parent is not None:
             down = [ROOT + "/tests/lab/servers", "down", self.directory]
             self.server("watchdog").detach([sys.executable, "-ISc", WATCHDOG, *down], stdin=parent)
