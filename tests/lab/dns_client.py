@@ -1,12 +1,7 @@
-#!/usr/bin/python3 -B
-"""Queries a DNS server for the first address of a name.
-
-usage: dns_client.py HOST PORT NAME     prints "ADDRESS TTL"; exit status 1 if there is none
-"""
+"""Queries a DNS server for the first address of a name."""
 import os
 import socket
 import struct
-import sys
 
 A, IN = 1, 1
 
@@ -47,19 +42,3 @@ def ask(server, name, timeout_s=1.0):
         client.send(question(number, name))
         data = client.recv(4096)
     return first_address(data) if data[:2] == number.to_bytes(2, "big") else None
-
-
-def main():
-    if len(sys.argv) != 4:
-        sys.exit(__doc__)
-    try:
-        found = ask((sys.argv[1], int(sys.argv[2])), sys.argv[3])
-    except OSError as error:
-        sys.exit(f"{sys.argv[1]}:{sys.argv[2]}: {error}")
-    if not found:
-        sys.exit(f"{sys.argv[3]} has no address")
-    print(*found)
-
-
-if __name__ == "__main__":
-    main()

@@ -4,7 +4,7 @@ Everything of a lab is in its directory:
   lab.env    LAB_KEY=value lines with ports, URLs, users and password files, for tests in any language
   SERVER/    the files of one server, and its working directory
   log/       SERVER.log
-  run/       SERVER.json with its services, and SERVER.pid, which is only for readers
+  run/       SERVER.json with its services and their process IDs
   secrets/   passwords, which only the user who started the lab can read
 
 A process belongs to a server if it is recorded with its start time, or if its environment has LAB_SERVER=DIR/SERVER.
@@ -158,8 +158,6 @@ class Server(Host):
         with open(self._record + ".new", "w", encoding="utf-8") as file:
             json.dump(self._recorded, file)
         os.replace(file.name, self._record)
-        with open(self.lab.path(f"run/{self.name}.pid"), "w", encoding="ascii") as file:
-            print(pid, file=file)
 
     def _launcher(self) -> list[str]:
         return ["nsenter", "--net=" + self._network, "setpriv"] if self._network else ["setpriv"]
@@ -228,8 +226,7 @@ class Lab:
         for name, mode in ("", 0o755), ("run", 0o755), ("secrets", 0o700):
             os.makedirs(self.path(name), exist_ok=True)
             os.chmod(self.path(name), mode)
-        self.publish(DIR=self.directory, PIDS=self.path("run"), LOGS=self.path("log"), PROGRAMS=self.option("PROGRAMS"),
-                     SPREAD=self.option("SPREAD"))
+        self.publish(DIR=self.directory, LOGS=self.path("log"), PROGRAMS=self.option("PROGRAMS"), SPREAD=self.option("SPREAD"))
         try:
             Host("log", "", self.path("log"), server_user()).run("true")
         except RuntimeError:
