@@ -209,6 +209,7 @@ checks(runbooks unit AFTER nothing COMMAND ${tests}/docs/runbooks)
 checks(runbook_logins servers alerts/runbooks/procedures tests/docs AFTER nothing COMMAND ${tests}/docs/logins)
 
 checks(lint_all release AFTER nothing COMMAND ${idle} ${tests}/lint --all)
+checks(alerts_oldest_python release AFTER nothing COMMAND ${tests}/alerts/oldest_python_test)
 checks(alerts_all all_rules AFTER nothing COMMAND ${idle} ${tests}/alerts/run --release)
 checks(incidents_everywhere all_rules AFTER nothing COMMAND ${idle} ${tests}/incidents/evaluate)
 checks(incidents_plain_route all_rules AFTER nothing COMMAND ${idle} ${tests}/incidents/evaluate --plain-route)
