@@ -14,10 +14,13 @@ endif()
 
 precompile(test_headers test_flags <regex> <random> <gmock/gmock.h> <gtest/gtest.h>)
 
-# In CI a test that cannot run is a failure, not a skip.
+# In CI and with --release, a test that cannot run is a failure. GoogleTest and unittest only print that they skip a case,
+# and a script that skips everything exits with 77.
 function(fail_when_skipped name)
-  if("$ENV{CI}")
-    set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+  if("$ENV{CI}" OR "$ENV{SKIPS_FAIL}")
+    set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION "\\[  SKIPPED \\];OK \\(skipped=")
+  else()
+    set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
   endif()
 endfunction()
 

@@ -51,7 +51,10 @@ ISOLATED_TEST(HttpClientFamily, AreAskedOneAfterTheOtherIfToldTo) {
   };
   {
     Silent6 silent(peer.port());
-    if (!silent.able) return;  // no IPv6 here
+    if (!silent.able) {
+      std::cout << "[  SKIPPED ] needs IPv6" << std::endl;  // GoogleTest does not watch this process.
+      return;
+    }
     CHECK_THAT(get(false).ok());
     CHECK_THAT(peer.connections() == 1);
     CHECK_THAT(absl::IsDeadlineExceeded(get(true)));

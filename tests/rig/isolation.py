@@ -16,6 +16,7 @@ AS_USER = ["--user", "--map-current-user", "--keep-caps"] if os.geteuid() != 0 e
 # The shell is process 1, where it reaps orphans.
 ISOLATED = ["setpriv", "--pdeathsig", "KILL", *UNSHARE, *AS_USER, "env", "RIG_ISOLATED=1",
             f"PATH={os.environ['PATH']}:/usr/sbin", "bash", "-c", '"$@"; exit', "init"]
+SKIPPED = 77  # An exit status that is a failure for every caller but ctest, where skips are allowed.
 
 
 class TrialFailed(Exception):
@@ -25,7 +26,7 @@ class TrialFailed(Exception):
 def skip_without_namespaces() -> None:
     if subprocess.run([*ISOLATED, "true"], stderr=subprocess.DEVNULL).returncode != 0:
         print("[  SKIPPED ] network namespaces need root, or unprivileged user namespaces")
-        sys.exit(0)
+        sys.exit(SKIPPED)
 
 
 def enter_network(build: str) -> Network:

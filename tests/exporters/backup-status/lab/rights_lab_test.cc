@@ -25,7 +25,7 @@ std::string GroupOfTheDropIn() {
 }
 
 TEST(BackupRightsLab, ReadAccessSufficesAndItsLackIsReported) {
-  if (geteuid() != 0) return;  // Only root can switch users.
+  if (geteuid() != 0) GTEST_SKIP() << "needs root to switch users";
   const std::string backups = GroupOfTheDropIn();
   const TemporaryDirectory directory;
   chmod(directory.path().c_str(), 0755);

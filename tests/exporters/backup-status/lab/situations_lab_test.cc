@@ -202,9 +202,11 @@ TEST(BackupSituationsLab, ExactlyTheExpectedAlertsFire) {
   EXPECT_EQ(promtool.code, 0) << promtool.output;
 }
 
-// The window of `zstd --long=31` needs 2 GiB of address space.
+// The window of `zstd --long=31` needs 2 GiB of address space. Sanitizers cannot run with a limited one.
+#ifdef SANITIZED
+#define TooLittleMemoryIsNotCorruption DISABLED_TooLittleMemoryIsNotCorruption
+#endif
 TEST(BackupSituationsLab, TooLittleMemoryIsNotCorruption) {
-  if (kSlower > 1) return;  // Sanitizers cannot run with a limited address space.
   const TemporaryDirectory directory;
   WriteText(directory / "dump.txt", Dump());
   ASSERT_EQ(

@@ -20,6 +20,7 @@ class RestoreIsolationLab : public RestoreDrillLab, public testing::WithParamInt
 
   void SetUp() override {
     RestoreDrillLab::SetUp();
+    if (host_.as_root && geteuid() != 0) GTEST_SKIP() << "needs root";
     const std::vector<std::string> trial = {"bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true"};
     if (host_.isolation == Isolation::kFull && RunCommand(trial, Deadline::In(std::chrono::seconds(60))).code != 0)
       GTEST_SKIP() << "bubblewrap does not work on this host";
@@ -154,7 +155,6 @@ TEST_P(RestoreIsolationLab, DoesNotReplayIntoATablespaceCreatedAfterTheBackup) {
 }
 
 std::vector<DrillHost> Hosts(bool as_root) {
-  if (as_root && geteuid() != 0) return {};
   return {{Isolation::kFull, as_root}, {Isolation::kReduced, as_root}, {Isolation::kMinimal, as_root}};
 }
 
