@@ -19,6 +19,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
         with: {fetch-depth: 0, persist-credentials: false}
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
+      - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done
       - run: .ci/run
         env: {CHANGED_SINCE: "${{ github.event.pull_request.base.sha }}"}
