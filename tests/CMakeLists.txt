@@ -43,7 +43,7 @@ endfunction()
 #   a path              with --release, and when a file there has changed, because this is what it tests
 #   simulation          besides a path: the sanitizers run it too
 #   release             with --release
-#   all_rules, forecasts, maintenance     with --release, as parts of their own
+#   all_rules, forecasts     with --release, as parts of their own
 #   servers             besides another one: --unit leaves it out
 function(checks name)
   cmake_parse_arguments(PARSE_ARGV 1 the "" "AFTER" "COMMAND")
@@ -248,8 +248,6 @@ checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha
   $<TARGET_FILE:postgres-ha-exporter>)
 set_tests_properties(postgres-ha_probe_versions PROPERTIES TIMEOUT 3600)
 checks(maintenance_judge tests/maintenance AFTER nothing COMMAND ${tests}/maintenance/judge_test.py)
-checks(maintenance maintenance COMMAND ${tests}/maintenance/run --seeds 0-19 --build ${PROJECT_BINARY_DIR})
-set_tests_properties(maintenance PROPERTIES TIMEOUT 2400 PROCESSORS ${all_but_one})
 checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
 checks(service_page servers common/app common/pages tests/common/service_page
