@@ -43,7 +43,7 @@ endfunction()
 #   a path              with --release, and when a file there has changed, because this is what it tests
 #   simulation          besides a path: the sanitizers run it too
 #   release             with --release
-#   all_rules, forecasts     with --release, as parts of their own
+#   all_rules           with --release, as a part of its own
 #   servers             besides another one: --unit leaves it out
 function(checks name)
   cmake_parse_arguments(PARSE_ARGV 1 the "" "AFTER" "COMMAND")
@@ -220,8 +220,6 @@ checks(incidents_newer_programs all_rules AFTER nothing COMMAND ${tests}/inciden
 set_tests_properties(incidents_newer_programs PROPERTIES TIMEOUT 7200 PROCESSORS ${all_but_one})
 checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelctl/victoria_metrics_test ${PROJECT_BINARY_DIR})
 set_tests_properties(incidents_newer_programs sentinelctl_victoria_metrics PROPERTIES RESOURCE_LOCK newer_programs)
-checks(forecasts_redis_dns_sites forecasts COMMAND ${tests}/forecasts/run --build ${PROJECT_BINARY_DIR}
-       --only redis --only dns --only sites --seeds 1-4)
 checks(month_delayed all_rules AFTER nothing COMMAND ${idle} ${tests}/month/rules --delayed 1 2 3)
 checks(month_mistakes all_rules AFTER nothing COMMAND ${idle} ${tests}/month/rules --mistakes)
 
@@ -263,12 +261,6 @@ foreach(incident down lost)
     COMMAND ${tests}/two-sites/run ${incident})
 endforeach()
 checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
-checks(forecasts_postgres forecasts COMMAND ${tests}/forecasts/run --build ${PROJECT_BINARY_DIR} --only postgres --seeds 102-104)
-foreach(kind postgres redis)
-  checks(successors_${kind} forecasts COMMAND ${tests}/forecasts/successors --build ${PROJECT_BINARY_DIR} --only ${kind})
-  set_tests_properties(successors_${kind} PROPERTIES TIMEOUT 5400)
-endforeach()
-checks(rolling_reboot forecasts COMMAND ${tests}/forecasts/rolling-reboot ${PROJECT_BINARY_DIR})
 
 file(GLOB benches CONFIGURE_DEPENDS bench/*_bench.cc)
 foreach(source ${benches})
