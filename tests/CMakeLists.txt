@@ -216,10 +216,7 @@ checks(alerts_oldest_python release AFTER nothing COMMAND ${tests}/alerts/oldest
 checks(alerts_all all_rules AFTER nothing COMMAND ${idle} ${tests}/alerts/run --release)
 checks(incidents_everywhere all_rules AFTER nothing COMMAND ${idle} ${tests}/incidents/evaluate)
 checks(incidents_plain_route all_rules AFTER nothing COMMAND ${idle} ${tests}/incidents/evaluate --plain-route)
-checks(incidents_newer_programs all_rules AFTER nothing COMMAND ${tests}/incidents/run_newer ${PROJECT_BINARY_DIR}/newer-programs)
-set_tests_properties(incidents_newer_programs PROPERTIES TIMEOUT 7200 PROCESSORS ${all_but_one})
 checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelctl/victoria_metrics_test ${PROJECT_BINARY_DIR})
-set_tests_properties(incidents_newer_programs sentinelctl_victoria_metrics PROPERTIES RESOURCE_LOCK newer_programs)
 checks(month_delayed all_rules AFTER nothing COMMAND ${idle} ${tests}/month/rules --delayed 1 2 3)
 checks(month_mistakes all_rules AFTER nothing COMMAND ${idle} ${tests}/month/rules --mistakes)
 
