@@ -32,6 +32,7 @@ class Expected:
     of: str
     begin: tuple
     end: tuple
+    in_order: bool = True  # False if the offsets of the rule groups decide its place among the others.
 
     def windows(self, rule):
         """Within which it has to be told, and told to be over."""
@@ -149,8 +150,9 @@ def table(watched, test, fault, expected, allowed=()):
                "pending": [], "firing": [], "told": [], "over": []}
         good &= show(test, row, one, fault, ["never told"])
     told = [row["labels"]["alertname"] for row in history if row["told"]]
-    order = [name for name in told if name in {one.name for one in expected}]
-    if order != [one.name for one in expected]:
+    expected_order = [one.name for one in expected if one.in_order]
+    order = [name for name in told if name in expected_order]
+    if order != expected_order:
         print(f"FAIL: the order was {', '.join(order)}")
         good = False
     for name, number in watched.failures().items():
@@ -176,7 +178,7 @@ def failover(lab, exporter, watched):
     calm(watched)
     return table(watched, "failover", fault, [
         Expected("PostgresFailover", "postgres", at(new, 0, LOOK_S), at(new + EVENT_WINDOW_S)),
-        Expected("PostgresReadRouteDown", "postgres_ro", at(new, 0, CHECKS_S + LOOK_S), back),
+        Expected("PostgresReadRouteDown", "postgres_ro", at(new, 0, CHECKS_S + LOOK_S), back, in_order=False),
         Expected("PostgresNoFailoverCandidate", "on-premise", at(new, 0, LOOK_S), back)], allowed)
 
 
