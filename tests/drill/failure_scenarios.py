@@ -1,5 +1,7 @@
 """Causes each failure scenario of a part, machine or site, and compares the outcome with the forecast in ha_without."""
 import collections
+import contextlib
+import json
 import subprocess
 import time
 from typing import NamedTuple
@@ -12,6 +14,7 @@ from rig.waiting import wait_for
 
 REPLICA = "(replica)"  # A placeholder for the member that is the replica at that time.
 GAP_S = 1  # A shorter pause in writes counts as a reconnection, not as an outage.
+NEWS_S = 10  # The exporter tries a new connection to a server that has just restarted within this time.
 
 
 class Weakness(NamedTuple):
@@ -71,11 +74,25 @@ KINDS = {
 }
 
 
-def said(kind, page, by, gone):
-    """Returns the forecast outcome and its duration in seconds."""
+def said(kind, exporter, by, gone):
+    """Returns the forecast outcome and its duration in seconds. The previous scenario has just restarted a server, so
+    a forecast that is unknown gets NEWS_S to become known. Its reason is printed either way."""
     service = {**kind.labels, "by": by, "gone": gone}
-    after = [labels["after"] for labels, _ in page.all("ha_without", **service)]
-    return (after or ["nothing"])[0], page.get("ha_without_seconds", **service)
+
+    def forecast():
+        page = exporter.scrape()
+        after = [labels["after"] for labels, _ in page.all("ha_without", **service)]
+        return (after or ["nothing"])[0], page.get("ha_without_seconds", **service)
+
+    if (first := forecast())[0] != "unknown":
+        return first
+    for report in json.loads(exporter.get("/report"))["reports"]:
+        for plug in report["plugs"]:
+            if service.items() <= plug.items():
+                print(f"  unknown at first: {plug['why']}", flush=True)
+    with contextlib.suppress(TimeoutError):
+        wait_for(NEWS_S, "the forecast is known", lambda: forecast()[0] != "unknown")
+    return forecast()
 
 
 def taken_after(client, since):
@@ -156,8 +173,8 @@ def drill(lab, exporter, name):
             weakness = with_replica(lab, one)
             for script, *words in weakness.begin:
                 lab.do(script, *words)
-            page = wait_for(60, "the exporter sees that", lambda: (p := exporter.scrape()) and sees(p, weakness.seen) and p)
-            expected, seconds = said(kind, page, by, gone)
+            wait_for(60, "the exporter sees that", lambda: sees(exporter.scrape(), weakness.seen))
+            expected, seconds = said(kind, exporter, by, gone)
             dead = {(script, *names) for script, verb, *names in weakness.begin if verb == "kill"}
             happened, took = pull(lab, kind, [server for server in servers if server not in dead])
             verdict = judge(expected, seconds, happened, took)
