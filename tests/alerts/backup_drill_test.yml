@@ -21,10 +21,6 @@ tests:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: no successful drill for 2h 5m 0s"
-              description: "The last successful drill is older than the objective allows. Run the drill."
-              runbook_url: "http://exporter/runbooks/BackupDrillOverdue.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 225m, alertname: BackupDrillOverdue}
 
   - name: "BackupDrillOverdue: also if none ever worked: the time of it is missing"
@@ -39,10 +35,6 @@ tests:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: no successful drill for 1h 0m 0s"
-              description: "The last successful drill is older than the objective allows. Run the drill."
-              runbook_url: "http://exporter/runbooks/BackupDrillOverdue.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "BackupUnchecked: a, unchecked and written by turns, fires after a day; b that another observer has read, c that was
       read once a day, d missing are quiet; resolves"
@@ -62,10 +54,4 @@ tests:
           - exp_labels: {backup: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: no backup has been verified for a day"
-              description: >-
-                The newest file is still being written, or is waiting to be read. Possible causes are a read that hangs, a
-                `max_read_rate` that is too low, and a file that is written continuously.
-              runbook_url: "http://exporter/runbooks/BackupUnchecked.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 1680m, alertname: BackupUnchecked}

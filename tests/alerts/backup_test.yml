@@ -21,12 +21,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the last backup failed, the newest file is incomplete"
-              description: >-
-                The last run ended with an error, was killed, or left a file that would not restore. Older
-                backups may be good. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/BackupFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: BackupFailed}
 
   - name: "BackupFailed: a run that left no file is told from one that left a broken one"
@@ -42,12 +36,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the last backup failed (exit status 3); the newest file is good"
-              description: >-
-                The last run ended with an error, was killed, or left a file that would not restore. Older
-                backups may be good. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/BackupFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "BackupMissed: a fires after a minute; b on time for another observer, c failed, d that never
       worked, e missing are quiet; resolves"
@@ -73,12 +61,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the backup is overdue by 1m 15s"
-              description: >-
-                A backup was due, and its grace period is over. The run did not start, is still running,
-                writes its file to another place, or has copied old data.
-              runbook_url: "http://exporter/runbooks/BackupMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: BackupMissed}
 
   - name: "BackupNeverSucceeded: a fires after a minute; b that worked once, c failed, d on time for
@@ -102,12 +84,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: no valid backup yet, the first is overdue by 1m 15s"
-              description: >-
-                The exporter has not found a single file that would restore. Often its configuration names the
-                wrong folder or the wrong pattern for file names.
-              runbook_url: "http://exporter/runbooks/BackupNeverSucceeded.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: BackupNeverSucceeded}
 
   - name: "BackupWalGap: a fires after 5 min, though an observer does not see it; b whole, c missing,
@@ -128,12 +104,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: 118 segments are missing from the WAL archive"
-              description: >-
-                Point-in-time recovery ends at the first gap, without an error. Find the missing segments, or
-                make a new base backup.
-              runbook_url: "http://exporter/runbooks/BackupWalGap.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: BackupWalGap}
 
   - name: "BackupWalOld: a fires 2 min after its objective; b fresh for another observer, c without an
@@ -157,12 +127,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the newest archived WAL is 7m 15s old"
-              description: >-
-                Whatever was written since then would be lost with the server. The archive command
-                fails or hangs, or archive_timeout is not set.
-              runbook_url: "http://exporter/runbooks/BackupWalOld.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 19m, alertname: BackupWalOld}
 
   - name: "BackupCopiesLate: a fires after 5 min with what an observer counts; b on its way, c missing
@@ -186,12 +150,6 @@ tests:
                          component: backup, site: cloud}
             exp_annotations:
               summary: "a: 3 backups are missing or different in v"
-              description: >-
-                Backups have not been copied for longer than max_lag, or the copy has another size. If the original is
-                lost, no backup of that time is left.
-              runbook_url: "http://exporter/runbooks/BackupCopiesLate.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: BackupCopiesLate}
 
   - name: "BackupPlaceUnreadable: a fires after 15 min, with the word for it; b that another observer
@@ -216,10 +174,6 @@ tests:
                          component: backup, site: onprem}
             exp_annotations:
               summary: "a: cannot read d, denied"
-              description: "It is unknown which backups exist there. They may be intact."
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 25m, alertname: BackupPlaceUnreadable}
 
   - name: "BackupPlaceUnreadable: pgBackRest and the archive of WAL fire, each by itself; b is quiet; resolves"
@@ -236,17 +190,9 @@ tests:
           - exp_labels: {backup: a, place: pgBackRest, target_site: all, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: cannot read pgBackRest"
-              description: "It is unknown which backups exist there. They may be intact."
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {backup: a, place: the WAL archive, target_site: all, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: cannot read the WAL archive"
-              description: "It is unknown which backups exist there. They may be intact."
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 25m, alertname: BackupPlaceUnreadable}
 
   - name: "BackupPlaceUnreadable: an empty WAL archive names that cause, and another place of that backup keeps its own"
@@ -267,23 +213,12 @@ tests:
               description: >-
                 No recovery can go beyond a base backup. The primary does not archive, or writes to another place than the
                 exporter reads. Check pg_stat_archiver.
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {backup: a, place: pgBackRest, target_site: all, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: cannot read pgBackRest"
-              description: "It is unknown which backups exist there. They may be intact."
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {backup: b, place: the WAL archive, target_site: all, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "b: cannot read the WAL archive"
-              description: "It is unknown which backups exist there. They may be intact."
-              runbook_url: "http://exporter/runbooks/BackupPlaceUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "BackupDiskRoom: a fires after 15 min with what an observer measured; b with room, c missing
       are quiet; resolves"
@@ -305,10 +240,6 @@ tests:
                          component: backup, site: onprem}
             exp_annotations:
               summary: "a: only 1kiB free in d, the next backup needs more"
-              description: "The next run will probably fail for lack of space."
-              runbook_url: "http://exporter/runbooks/BackupDiskRoom.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 25m, alertname: BackupDiskRoom}
 
   - name: "BackupDrillFailed: a fires after a minute; b that worked for another observer, c missing are
@@ -327,12 +258,6 @@ tests:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: the last drill failed"
-              description: >-
-                The restore or failover that it tests would not have worked in an emergency, either. The
-                exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/BackupDrillFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: BackupDrillFailed}
 
   - name: "BackupNoExporter: fires after 15 min; one of two observers is enough to be quiet; resolves"
@@ -349,12 +274,6 @@ tests:
                          all}
             exp_annotations:
               summary: "backup-status: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The backups are not
-                monitored, and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/BackupNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 25m, alertname: BackupNoExporter}
 
   - name: "BackupNoExporter: also if the job is missing"
@@ -370,12 +289,6 @@ tests:
                          all}
             exp_annotations:
               summary: "backup-status: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The backups are not
-                monitored, and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/BackupNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "BackupReloadFailed: fires after a minute, for the observer that it is; b taken, c missing, d
       another job are quiet; resolves"
@@ -399,12 +312,6 @@ tests:
                          backup, site: all}
             exp_annotations:
               summary: "a: the exporter rejected its new configuration"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/BackupReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: BackupReloadFailed}
 
   - name: "BackupNoneLeft: a fires after a minute; b that another observer finds, c that never had one, d that
@@ -433,21 +340,9 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: no valid backup is left in any place"
-              description: >-
-                Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the
-                WAL that they need were deleted. If the database is lost now, its data cannot be restored.
-              runbook_url: "http://exporter/runbooks/BackupNoneLeft.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
           - exp_labels: {backup: f, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "f: no valid backup is left in any place"
-              description: >-
-                Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the
-                WAL that they need were deleted. If the database is lost now, its data cannot be restored.
-              runbook_url: "http://exporter/runbooks/BackupNoneLeft.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: BackupMissed}
       - {eval_time: 8m, alertname: BackupNeverSucceeded}
       - {eval_time: 15m, alertname: BackupNoneLeft}
@@ -467,10 +362,6 @@ tests:
           - exp_labels: {backup: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: the exporter cannot read the newest backup"
-              description: "The file exists but has not been verified. The exporter's status page shows the cause."
-              runbook_url: "http://exporter/runbooks/BackupUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 25m, alertname: BackupUnreadable}
 
   - name: "BackupRetention: a fires after an hour; b far enough for another observer, c at its objective, d without
@@ -493,12 +384,6 @@ tests:
           - exp_labels: {backup: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: the backups reach back only 1d 0h 0m 0s"
-              description: >-
-                They should reach back as far as `retention` specifies. A clean-up deletes them too early, or older
-                backups were broken.
-              runbook_url: "http://exporter/runbooks/BackupRetention.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 80m, alertname: BackupRetention}
 
   - name: "BackupWalOld: a fires when the server waits with segments that nobody archives; b busy, c idle are quiet"
@@ -518,12 +403,6 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the newest archived WAL is 20m 0s old"
-              description: >-
-                Whatever was written since then would be lost with the server. The archive command fails or hangs,
-                or archive_timeout is not set.
-              runbook_url: "http://exporter/runbooks/BackupWalOld.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "BackupDrillObjective: a too slow and b with data too old fire after a minute; c within both, d without
       objectives, e fast for another observer, f missing are quiet; resolves"
@@ -548,21 +427,9 @@ tests:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: the last drill exceeded its RTO or RPO, with 1h 0m 0s"
-              description: >-
-                The drill succeeded, but in an emergency the data might be restored too late, or be too old. See
-                `rto` and `rpo` of the drill.
-              runbook_url: "http://exporter/runbooks/BackupDrillObjective.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {drill: b, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "b: the last drill exceeded its RTO or RPO, with 2h 0m 0s"
-              description: >-
-                The drill succeeded, but in an emergency the data might be restored too late, or be too old. See
-                `rto` and `rpo` of the drill.
-              runbook_url: "http://exporter/runbooks/BackupDrillObjective.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: BackupDrillObjective}
 
   - name: "BackupDrillObjective: a without a data age and b without a duration fire; c failed, d measured, e without
@@ -588,21 +455,9 @@ tests:
           - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "a: the last drill did not measure its RTO or RPO"
-              description: >-
-                The drill succeeded, but in an emergency the data might be restored too late, or be too old. See
-                `rto` and `rpo` of the drill.
-              runbook_url: "http://exporter/runbooks/BackupDrillObjective.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {drill: b, severity: warning, priority: P2, component: backup, site: all}
             exp_annotations:
               summary: "b: the last drill did not measure its RTO or RPO"
-              description: >-
-                The drill succeeded, but in an emergency the data might be restored too late, or be too old. See
-                `rto` and `rpo` of the drill.
-              runbook_url: "http://exporter/runbooks/BackupDrillObjective.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "ServiceNameConflict: two hosts call their backups a; b is one folder that is copied with a delay, and c has two places"
     interval: 15s

@@ -39,13 +39,6 @@ tests:
                          priority: P1, component: postgres}
             exp_annotations:
               summary: "a: unknown state of postgres; 2 members denied"
-              description: >-
-                The exporter runs, but it cannot reach the members, gets no response, or is rejected at login (denied:
-                usually its password has changed). The database may be healthy. The exporter's status page shows the
-                reason.
-              runbook_url: "http://exporter/runbooks/PostgresNobodyLooking.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: PostgresNobodyLooking}
 
   - name: "PostgresNobodyLooking: a leftover verdict is none; the verdict on the database is none on the
@@ -113,12 +106,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "postgres-ha: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. PostgreSQL is not monitored,
-                and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/PostgresNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresNoExporter}
 
   - name: "PostgresNoExporter: fires when all of them are missing, whatever else is up"
@@ -148,12 +135,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "x: the exporter does not respond"
-              description: >-
-                Another exporter still monitors the service, but only from its own site. The view of clients on this
-                exporter's site is missing, and so is the state of the link from there.
-              runbook_url: "http://exporter/runbooks/PostgresExporterDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresExporterDown}
       - {eval_time: 8m, alertname: PostgresNoExporter}
 
@@ -192,9 +173,6 @@ tests:
               description: >-
                 Its data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of
                 failovers. A Patroni that is down also cannot fail over.
-              runbook_url: "http://exporter/runbooks/PostgresTargetSilent.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresTargetSilent}
 
   - name: "PostgresReloadFailed: one of two observers, after a minute; of another exporter, and missing,
@@ -218,12 +196,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "x: the exporter rejected its new configuration"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/PostgresReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresReloadFailed}
 
   - name: "PostgresDetailsHidden: a fires after five minutes; b two observers of which one may read them,
@@ -249,12 +221,6 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: responds, but the exporter cannot read its statistics"
-              description: >-
-                Leader, outages and lag are monitored, but some alerts cannot fire for this member. The exporter's role lacks
-                pg_monitor, its queries take too long, or its new connections fail. The status page shows the error.
-              runbook_url: "http://exporter/runbooks/PostgresDetailsHidden.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresDetailsHidden}
 
   - name: "PostgresLagUnknown: a fires after five minutes; b lag 0 (boundary), c two observers, d the
@@ -299,10 +265,4 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: the lag of this standby is unknown"
-              description: >-
-                No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag
-                is unknown, and so is the data loss of a failover to it.
-              runbook_url: "http://exporter/runbooks/PostgresLagUnknown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresLagUnknown}

@@ -37,12 +37,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: m2 took over from m1 (failover) at 00:00 UTC"
-              description: >-
-                The old leader failed, and Patroni promoted another member. Writes succeed again. Find out why the old
-                leader failed, whether anything was lost, and whether it follows the new one.
-              runbook_url: "http://exporter/runbooks/PostgresFailover.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: PostgresFailover}
     promql_expr_test:
       - eval_time: 60m
@@ -99,9 +93,6 @@ tests:
               summary: "a: the leader crashed 3 times within an hour"
               description: >-
                 Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
-              runbook_url: "http://exporter/runbooks/PostgresFailover.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 70m, alertname: PostgresFailover}
     promql_expr_test:
       - eval_time: 10m
@@ -164,12 +155,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: clients could not write for at least 2m 5s, longer than the objective"
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is
-                ongoing, follow PostgresNoLeader or the alert on the route. This alert is for reporting.
-              runbook_url: "http://exporter/runbooks/PostgresRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: PostgresRtoMissed}
     promql_expr_test:
       - eval_time: 60m
@@ -261,13 +246,6 @@ tests:
               summary: >-
                 a: at least 4kiB of WAL was lost (failover), 5m 10s of writes and more than the
                 objective allows
-              description: >-
-                Commits that were confirmed to clients are missing from the leader's history. The
-                WAL of the member that lost its role may still hold them: pause Patroni and copy
-                that WAL before the member is rewound.
-              runbook_url: "http://exporter/runbooks/PostgresDataLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
     promql_expr_test:
       - eval_time: 2m
         expr: 'count by (pg_cluster) (postgres:lost_seconds:missed)'
@@ -311,13 +289,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: at least 4kiB of WAL was lost (failover)"
-              description: >-
-                Commits that were confirmed to clients are missing from the leader's history. The
-                WAL of the member that lost its role may still hold them: pause Patroni and copy
-                that WAL before the member is rewound.
-              runbook_url: "http://exporter/runbooks/PostgresDataLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: PostgresDataLost}
     promql_expr_test:
       - eval_time: 60m
@@ -376,13 +347,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: an older timeline became the leader again at 00:00 UTC"
-              description: >-
-                A frozen leader came back and took its lock from the member that had been promoted
-                meanwhile. Everything written in between was discarded, and Patroni's history does
-                not show it. The member that led in between may still hold it.
-              runbook_url: "http://exporter/runbooks/PostgresTimelineWentBack.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: PostgresTimelineWentBack}
     promql_expr_test:
       - eval_time: 60m

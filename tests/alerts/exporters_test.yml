@@ -26,12 +26,6 @@ tests:
           - exp_labels: {tls_server: "a:443", severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a:443: its TLS certificate expires in 10d 0h 0m 0s"
-              description: >-
-                After the expiry, clients that verify this server cannot open new connections. Renew its certificate, or the
-                one in its chain that expires first, and reload the server.
-              runbook_url: "http://exporter/runbooks/ServerCertificateExpiring.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 16m, alertname: ServerCertificateExpiring}
 
   - name: "ServerCertificateExpiring: a short-lived certificate that was not renewed"
@@ -47,12 +41,6 @@ tests:
           - exp_labels: {tls_server: "c:443", severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "c:443: its TLS certificate has expired"
-              description: >-
-                After the expiry, clients that verify this server cannot open new connections. Renew its certificate, or the
-                one in its chain that expires first, and reload the server.
-              runbook_url: "http://exporter/runbooks/ServerCertificateExpiring.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "PiholeReloadFailed: fires while internal errors recur; b had some long ago; resolves"
     interval: 15s
@@ -68,10 +56,4 @@ tests:
           - exp_labels: {job: pihole, instance: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: the exporter has internal errors"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/PiholeReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: PiholeReloadFailed}

@@ -34,13 +34,6 @@ tests:
           - exp_labels: {service: postgres, scope: a, severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
               summary: "a: 2 postgres leaders accept writes: pg1 pgc1"
-              description: >-
-                Exporters on different sites see different leaders accept writes, and have done so for more than
-                a minute. What one side writes will be lost. Fence one side first, and choose later which data to
-                keep.
-              runbook_url: "http://exporter/runbooks/SitesDisagreeOnLeader.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: SitesDisagreeOnLeader}
     promql_expr_test:
       - eval_time: 210s
@@ -65,12 +58,6 @@ tests:
           - exp_labels: {site: s1, severity: critical, priority: P1, component: site}
             exp_annotations:
               summary: "s1: no metrics for 3m 45s"
-              description: >-
-                Its Prometheus has stopped, or cannot reach this store. The site may be healthy and still send its own
-                alerts. Rules that need the metrics of both sites cannot fire.
-              runbook_url: "http://exporter/runbooks/SiteMetricsStale.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 20m, alertname: SiteMetricsStale}
     promql_expr_test:
       - eval_time: 15m

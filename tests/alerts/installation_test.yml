@@ -19,15 +19,6 @@ tests:
           - exp_labels: {job: a, site: all, severity: critical, priority: P1, component: postgres}
             exp_annotations:
               summary: "a: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-              description: >-
-                The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and
-                reports are incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape
-                configuration, or `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that
-                setting, drop the target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`.
-                Add each other label that has become `exported_*` to that regex.
-              runbook_url: "http://exporter/runbooks/ExporterLabelsRenamed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: ExporterLabelsRenamed}
 
   - name: "ExporterLabelsRenamed: other labels than `service`"
@@ -73,12 +64,6 @@ tests:
                          priority: P0, component: postgres}
             exp_annotations:
               summary: "a: no writable member for 1m 0s; pg1: its disk is full"
-              description: >-
-                All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-                failover_time). The exporter's status page shows the cause and what to do.
-              runbook_url: "http://exporter/runbooks/PostgresNoLeader.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisNoExporter: in another job; production's exporter disappears beside a healthy staging, and test only gets a new label"
     interval: 15s
@@ -113,13 +98,7 @@ tests:
           - exp_labels: {pg_cluster: a, site: all, severity: critical, priority: P1, component: postgres}
             exp_annotations:
               summary: "a: exporters use this name for different servers"
-              description: >-
-                The rules treat exporters with the same name as observers of one service, so a healthy service hides an
-                outage of the other one. Give the targets different values of a kept label, such as `env`, or give the
-                services different names.
-              runbook_url: "http://exporter/runbooks/ServiceNameConflict.md"
               dashboard_url: "http://grafana/d/sentinel-ha-overview?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: ServiceNameConflict}
 
   - name: "ServiceNameConflict: Redis a has no node in common, and b another server at the same address; c is partitioned, and d

@@ -42,12 +42,6 @@ tests:
                          priority: P0, component: postgres}
             exp_annotations:
               summary: "a: no writable member for 1m 0s"
-              description: >-
-                All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-                failover_time). The exporter's status page shows the cause and what to do.
-              runbook_url: "http://exporter/runbooks/PostgresNoLeader.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 330s, alertname: PostgresNoLeader}
     promql_expr_test:
       - eval_time: 105s
@@ -94,12 +88,6 @@ tests:
                          priority: P0, component: postgres}
             exp_annotations:
               summary: "a: no writable member for 1m 0s; etcd is away; pg1: is full"
-              description: >-
-                All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-                failover_time). The exporter's status page shows the cause and what to do.
-              runbook_url: "http://exporter/runbooks/PostgresNoLeader.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresNoLeader: without Patroni nobody is waited for; the leftover verdict of a dead
       observer hides nothing; of two observers' beginnings the later counts"
@@ -170,13 +158,6 @@ tests:
               summary: >-
                 a: two members accepted writes at the same time, for at least 7s of the last five
                 minutes
-              description: >-
-                SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster.
-                Their histories have diverged, and the commits of one side will be lost. The runbook explains which side
-                to fence, and how to save its data.
-              runbook_url: "http://exporter/runbooks/PostgresSplitBrain.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresSplitBrain}
 
   - name: "PostgresSplitBrain: a process that is younger than the seconds it counted, and one that
@@ -236,12 +217,6 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "a: two members accepted writes at the same time, for at least 400ms; only one does now"
-              description: >-
-                No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached
-                the leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
-              runbook_url: "http://exporter/runbooks/PostgresSplitBrainOver.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: PostgresSplitBrainOver}
     promql_expr_test:
       - eval_time: 1m
@@ -273,12 +248,6 @@ tests:
                          priority: P0, component: postgres}
             exp_annotations:
               summary: "a: writes fail and there is no automatic failover; promote pgc1, which loses about 2s of writes"
-              description: >-
-                The leader's site is down, or none of its members can be promoted. If it will not return soon, promote the
-                member on the other site as the runbook describes. First make sure that the old leader is switched off.
-              runbook_url: "http://exporter/runbooks/PostgresPromoteByHand.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: PostgresPromoteByHand}
 
   - name: "PostgresWriteRouteDown: a fires after 30 s; b no leader, c two observers, d missing route,
@@ -318,12 +287,6 @@ tests:
                          severity: critical, priority: P0, component: postgres}
             exp_annotations:
               summary: "a: clients have been unable to reach the leader for 40s"
-              description: >-
-                A member accepts writes, but new sessions through the write port fail. The database is up, and the route
-                to it is down. Check the proxy or pooler at that port.
-              runbook_url: "http://exporter/runbooks/PostgresWriteRouteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresWriteRouteDown}
       - {eval_time: 30s, alertname: PostgresWriteRouteReadOnly}
 
@@ -405,14 +368,6 @@ tests:
                          severity: critical, priority: P0, component: postgres}
             exp_annotations:
               summary: "a: the write port has led to a read-only member for 45s"
-              description: >-
-                A member accepts writes, but new sessions through the write port reach one that does
-                not: clients get "read-only transaction". A few seconds of this are normal after a
-                change of leader; this has lasted longer. Compare HAProxy's view with `patronictl
-                list`.
-              runbook_url: "http://exporter/runbooks/PostgresWriteRouteReadOnly.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresWriteRouteReadOnly}
     promql_expr_test:
       - eval_time: 45s
@@ -449,12 +404,6 @@ tests:
                          severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: "a: the read port has not led to a standby for 1m 30s"
-              description: >-
-                New sessions through the read port fail or reach the primary. Writes are unaffected. Usually no standby is
-                healthy: check for a missing standby first, then check HAProxy.
-              runbook_url: "http://exporter/runbooks/PostgresReadRouteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: PostgresReadRouteDown}
 
   - name: "PostgresRtoMissed: a minute in which another observer was not yet scraped is not remembered"
@@ -485,13 +434,6 @@ tests:
               summary: >-
                 a: two members accepted writes at the same time, for at least 7s of the last five
                 minutes
-              description: >-
-                SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster.
-                Their histories have diverged, and the commits of one side will be lost. The runbook explains which side
-                to fence, and how to save its data.
-              runbook_url: "http://exporter/runbooks/PostgresSplitBrain.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresWriteRouteDown: quiet: a the leader has just come back, and HAProxy still looks for it;
       b an observer that does not see the leader either, though another one does"

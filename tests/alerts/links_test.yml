@@ -14,9 +14,6 @@ tests:
           - exp_labels: {severity: critical, priority: P1, component: site, site: all, job: site-probe}
             exp_annotations:
               summary: "site-probe: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored,
-                and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
               runbook_url: "https://git.example.org/alerts/runbooks/SiteNoExporter.md"
               dashboard_url: "https://grafana.example.org/d/sentinel-ha-overview"
               status_url: "https://status.example.org"
@@ -32,9 +29,6 @@ tests:
           - exp_labels: {severity: critical, priority: P1, component: site, site: all, job: site-probe}
             exp_annotations:
               summary: "site-probe: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored,
-                and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
               runbook_url: "https://git.example.org/alerts/runbooks/SiteNoExporter.md"
               dashboard_url: ""
               status_url: ""

@@ -40,13 +40,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "p: a failover to site a now would lose 5m 1s of writes"
-              description: >-
-                The best standby of this site lacks more of what the leader wrote than the recovery
-                point objective allows. Nothing is lost yet. Do not fail over to this site unless
-                the leader is gone for good. Repair the replication stream first.
-              runbook_url: "http://exporter/runbooks/PostgresRpoAtRisk.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresRpoAtRisk}
 
   - name: "PostgresRpoAtRisk: of two observers that see the member the larger loss (a); leftovers of one
@@ -92,13 +85,6 @@ tests:
                          priority: P1, component: postgres}
             exp_annotations:
               summary: "p/a: has 2kiB of WAL that the leader never had"
-              description: >-
-                Its history has diverged from the leader's. It cannot follow the leader without
-                discarding that WAL, which may be the only copy of acknowledged commits. Pause
-                Patroni and copy the rows before the member is rewound.
-              runbook_url: "http://exporter/runbooks/PostgresMemberDiverged.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresMemberDiverged}
 
   - name: "PostgresMemberDiverged: a leftover is no evidence after 90 s"
@@ -145,12 +131,6 @@ tests:
                          priority: P1, component: postgres}
             exp_annotations:
               summary: "p/a: new sessions fail (the last one after 1m 45s), existing ones are unaffected"
-              description: >-
-                The server responds to existing sessions but accepts no new ones: its postmaster hangs, or it has no
-                connection slot left. Patroni and HAProxy do not notice this. Try to open a new session yourself.
-              runbook_url: "http://exporter/runbooks/PostgresHungPostmaster.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresHungPostmaster}
 
   - name: "PostgresRpoAtRisk: quiet if another observer sees the standby stream that this one does not see"

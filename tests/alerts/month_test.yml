@@ -24,13 +24,6 @@ tests:
           - exp_labels: {service: postgres, scope: a, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "postgres a: this month's remaining downtime budget of 37m 38s will not last"
-              description: >-
-                At the rate of the last three days, the service will miss its availability target for this month. The
-                dashboard and `sentinelctl month` list the outages. Fix the recurring failure before you make other risky
-                changes.
-              runbook_url: "http://exporter/runbooks/MonthBudgetBurning.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 255h, alertname: MonthBudgetBurning}
 
   - name: "MonthBudgetBurning: fires again when all is spent and a new outage comes; quiet late in the month, when what is left
@@ -50,13 +43,6 @@ tests:
           - exp_labels: {service: postgres, scope: a, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "postgres a: this month's remaining downtime budget of 0s will not last"
-              description: >-
-                At the rate of the last three days, the service will miss its availability target for this month. The
-                dashboard and `sentinelctl month` list the outages. Fix the recurring failure before you make other risky
-                changes.
-              runbook_url: "http://exporter/runbooks/MonthBudgetBurning.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 248h, alertname: MonthBudgetBurning}
       - {eval_time: 724h, alertname: MonthBudgetBurning}
 

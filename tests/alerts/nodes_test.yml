@@ -40,12 +40,6 @@ tests:
           - exp_labels: {instance: a, mountpoint: /, fstype: ext4, severity: warning, priority: P2, component: node}
             exp_annotations:
               summary: "a: / is 85.26% full"
-              description: >-
-                When the disk is full, PostgreSQL stops, Redis refuses writes, and backups fail. Find out what has
-                grown before you delete anything.
-              runbook_url: "http://exporter/runbooks/NodeDiskNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: NodeDiskNearLimit}
 
   - name: "NodeMemoryNearLimit: a fires after 5 min, for two observers once; b boundary, c for less, d total
@@ -73,11 +67,6 @@ tests:
           - exp_labels: {instance: a, severity: warning, priority: P2, component: node}
             exp_annotations:
               summary: "a: 92% of its memory is in use"
-              description: >-
-                Caches are not counted. When nothing is left, the kernel kills a process, often the database.
-              runbook_url: "http://exporter/runbooks/NodeMemoryNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: NodeMemoryNearLimit}
 
   - name: "NodeClockOffset: a fires after 5 min, ahead or behind, for two exporters there once; b boundary, c for less,
@@ -97,12 +86,6 @@ tests:
           - exp_labels: {instance: a, severity: warning, priority: P2, component: node}
             exp_annotations:
               summary: "a: its clock and that of Prometheus differ by 1m 0s"
-              description: >-
-                The alert rules compensate for the offset. But the times that these exporters report are wrong, and so are
-                logs, schedules and token lifetimes. Check the time synchronisation of both machines.
-              runbook_url: "http://exporter/runbooks/NodeClockOffset.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: NodeClockOffset}
 
   - name: "NodeStateNotSaved: a fires after 5 min, also if another observer saves; b saves, c for less, d missing are
@@ -121,12 +104,6 @@ tests:
           - exp_labels: {instance: a, job: x, severity: warning, priority: P2, component: node}
             exp_annotations:
               summary: "a: the exporter cannot save its state"
-              description: >-
-                A restart would lose the recorded outages, failovers and data losses. The directory in --state.dir is not
-                writable, or the disk is full.
-              runbook_url: "http://exporter/runbooks/NodeStateNotSaved.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: NodeStateNotSaved}
 
   - name: "NodeMemoryNearLimit: a has a PostgreSQL member and b a Redis node; c is none of the suite's machines, and d has an alert

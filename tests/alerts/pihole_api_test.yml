@@ -27,14 +27,6 @@ tests:
                          component: dns, site: all}
             exp_annotations:
               summary: "a: DNS is up, but its web server is down"
-              description: >-
-                DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts
-                connections and does not respond, it is overloaded or has hit a known fault of FTL's web server after
-                simultaneous requests to two of its ports. Only a restart of pihole-FTL fixes that fault. Details and
-                drift of this Pi-hole are not monitored.
-              runbook_url: "http://exporter/runbooks/PiholeApiDead.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PiholeApiDead}
     promql_expr_test:
       - eval_time: 330s
@@ -63,13 +55,6 @@ tests:
                          dns, site: all}
             exp_annotations:
               summary: "a: its API refuses the exporter, auth_failed"
-              description: >-
-                DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a
-                second factor is required, or a certificate, a redirect or another web server prevents the login. Details and drift of this
-                Pi-hole are not monitored.
-              runbook_url: "http://exporter/runbooks/PiholeApiDenied.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 21m, alertname: PiholeApiDenied}
     promql_expr_test:
       - eval_time: 960s
@@ -101,12 +86,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: 13 API sessions are in use"
-              description: >-
-                When all sessions are in use, every login fails, including that of the admin page. Usually a client logs
-                in repeatedly instead of keeping its session.
-              runbook_url: "http://exporter/runbooks/PiholeSeatsLow.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 40m, alertname: PiholeSeatsLow}
     promql_expr_test:
       - eval_time: 1860s
@@ -131,12 +110,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: its list database cannot be read"
-              description: >-
-                FTL reports a negative number of blocked domains: gravity.db is damaged, missing or
-                locked. New domains are not blocked, and after a restart none are.
-              runbook_url: "http://exporter/runbooks/PiholeGravityUnreadable.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PiholeGravityUnreadable}
     promql_expr_test:
       - eval_time: 330s
@@ -163,13 +136,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: its DNS engine has failed"
-              description: >-
-                FTL runs and its API responds, but it does not serve DNS: another process holds port 53, or a line in its
-                configuration is wrong. If names still resolve there, that other process resolves them, with lists that
-                are not monitored.
-              runbook_url: "http://exporter/runbooks/PiholeDnsEngineFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PiholeDnsEngineFailed}
 
   - name: "PiholeApiDead: only a path that a verdict needs keeps failing; b fails once, and its sensors do not matter"
@@ -188,11 +154,3 @@ tests:
           - exp_labels: {pihole: a, path: /api/info/messages, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: DNS is up, but its API fails for /api/info/messages"
-              description: >-
-                DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections
-                and does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous
-                requests to two of its ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this
-                Pi-hole are not monitored.
-              runbook_url: "http://exporter/runbooks/PiholeApiDead.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"

@@ -25,12 +25,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the state of DNS is unknown, although an exporter polls it every 15s"
-              description: >-
-                The exporter runs, but its network is down, or it has no file descriptors left. The Pi-holes may be
-                healthy. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/PiholeNobodyLooking.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: PiholeNobodyLooking}
     promql_expr_test:
       - eval_time: 165s
@@ -68,12 +62,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: resolves names, but it is unknown whether it blocks: blocks none"
-              description: >-
-                The well-known advertising domains may be on none of its lists, or its responses for them are
-                inconclusive. Configure the exporter with a name that is on its lists.
-              runbook_url: "http://exporter/runbooks/PiholeBlockingUnknown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 70m, alertname: PiholeBlockingUnknown}
     promql_expr_test:
       - eval_time: 1h
@@ -96,12 +84,6 @@ tests:
           - exp_labels: {severity: critical, priority: P1, component: dns, site: all, job: pihole}
             exp_annotations:
               summary: "pihole: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The Pi-holes are not
-                monitored, and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/PiholeNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: PiholeNoExporter}
 
   - name: "PiholeNoExporter: also if no observer was ever there: a missing job"
@@ -116,12 +98,6 @@ tests:
           - exp_labels: {severity: critical, priority: P1, component: dns, site: all, job: pihole}
             exp_annotations:
               summary: "pihole: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The Pi-holes are not
-                monitored, and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/PiholeNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "PiholeExporterDown: fires after 5 min, if another observer answers; b missing, and all
       down, are quiet; resolves"
@@ -139,10 +115,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the exporter does not respond"
-              description: "Another exporter still monitors the service, but only from its own site."
-              runbook_url: "http://exporter/runbooks/PiholeExporterDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: PiholeExporterDown}
     promql_expr_test:
       - eval_time: 17m
@@ -172,12 +144,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the exporter rejected its new configuration"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/PiholeReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PiholeReloadFailed}
     promql_expr_test:
       - eval_time: 90s

@@ -18,13 +18,6 @@ tests:
           - exp_labels: {severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
               summary: "DNS: these Pi-holes do not resolve names: a b"
-              description: >-
-                Two or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait
-                seconds for every name, or get no response. If every upstream is down, check the internet connection
-                first.
-              runbook_url: "http://exporter/runbooks/PiholesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 300s, alertname: PiholesDown}
 
   - name: "PiholesDown: one with a dead upstream counts, whatever it still knows"
@@ -102,14 +95,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: does not resolve names, stopped"
-              description: >-
-                The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver.
-                stopped: start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or
-                its network is down. dns_dead_api_alive: its DNS engine has failed, often because another process holds
-                port 53, or it rejects the exporter.
-              runbook_url: "http://exporter/runbooks/PiholeDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 300s, alertname: PiholeDown}
     promql_expr_test:
       - eval_time: 120s
@@ -137,12 +122,6 @@ tests:
                          dns, site: all}
             exp_annotations:
               summary: "a: new names do not resolve"
-              description: >-
-                Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
-                "enabled".
-              runbook_url: "http://exporter/runbooks/PiholeUpstreamDead.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 400s, alertname: PiholeUpstreamDead}
     promql_expr_test:
       - eval_time: 150s
@@ -189,12 +168,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: resolves names, but does not block"
-              description: >-
-                Blocking is on, but names on its own lists get their real address: the gravity
-                database cannot be read, is empty, or was updated and not loaded.
-              runbook_url: "http://exporter/runbooks/PiholeFilteringBroken.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 21m, alertname: PiholeFilteringBroken}
     promql_expr_test:
       - eval_time: 960s
@@ -236,12 +209,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: blocking has been off for 2m 15s"
-              description: >-
-                Blocking was switched off, with or without a timer, and has stayed off for longer than the objective
-                allows.
-              runbook_url: "http://exporter/runbooks/PiholeBlockingOff.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 500s, alertname: PiholeBlockingOff}
     promql_expr_test:
       - eval_time: 150s
@@ -337,10 +304,4 @@ tests:
           - exp_labels: {pihole: a, reason: slow, site: all, severity: warning, priority: P2, component: dns}
             exp_annotations:
               summary: "a: resolves and blocks, but is degraded (slow)"
-              description: >-
-                queries_fail: some queries get SERVFAIL or time out. slow: responses take longer than the timeout of the
-                probes. local_name_fails: a local name does not resolve. probe_fails: another optional probe fails.
-              runbook_url: "http://exporter/runbooks/PiholeDegraded.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: PiholeDegraded}

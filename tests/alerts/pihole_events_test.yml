@@ -39,13 +39,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "all Pi-holes: down for at least 5m 15s, longer than the objective"
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and
-                no name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for
-                reporting.
-              runbook_url: "http://exporter/runbooks/PiholeRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PiholeRtoMissed}
     promql_expr_test:
       - eval_time: 6m
@@ -112,13 +105,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "all Pi-holes: down for at least 6m 30s, longer than the objective"
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and
-                no name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for
-                reporting.
-              runbook_url: "http://exporter/runbooks/PiholeRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 71m, alertname: PiholeRtoMissed}
     promql_expr_test:
       - eval_time: 66m

@@ -22,9 +22,6 @@ tests:
               summary: "DNS: no name resolves at vip, which clients use"
               description: >-
                 Its clients have no DNS, whatever the other Pi-holes do. vip: it is astray.
-              runbook_url: "http://exporter/runbooks/PiholesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PiholesDown}
 
   - name: "PiholeFilteringBroken: a route that resolves and does not block, while every Pi-hole works"
@@ -71,11 +68,3 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: does not resolve names, rate_limited: it refuses the router"
-              description: >-
-                The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver.
-                stopped: start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or
-                its network is down. dns_dead_api_alive: its DNS engine has failed, often because another process holds
-                port 53, or it rejects the exporter.
-              runbook_url: "http://exporter/runbooks/PiholeDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"

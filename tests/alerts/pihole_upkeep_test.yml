@@ -26,10 +26,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: its lists were last updated 2h 5m 0s ago"
-              description: "The weekly update of the lists did not run, or failed as a whole."
-              runbook_url: "http://exporter/runbooks/PiholeGravityStale.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 170m, alertname: PiholeGravityStale}
     promql_expr_test:
       - eval_time: 130m
@@ -61,12 +57,6 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: 2 lists cannot be downloaded"
-              description: >-
-                For two days at least one enabled list has failed to download. Pi-hole uses its old
-                copy, or nothing.
-              runbook_url: "http://exporter/runbooks/PiholeListFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 3070m, alertname: PiholeListFailing}
     promql_expr_test:
       - eval_time: 2890m
@@ -100,12 +90,6 @@ tests:
                          component: dns, site: all}
             exp_annotations:
               summary: "a: lists have differed from those of r for 50m 0s"
-              description: >-
-                The Pi-holes do not filter alike: a sync did not run, or one of them was changed manually.
-                pihole_config_drift_items shows how many entries differ.
-              runbook_url: "http://exporter/runbooks/PiholeConfigDrift.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 115m, alertname: PiholeConfigDrift}
     promql_expr_test:
       - eval_time: 60m
@@ -130,10 +114,4 @@ tests:
           - exp_labels: {pihole: a, settings: dns.listeningMode, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: dns.listeningMode has differed for 15m 0s, so it cannot replace another Pi-hole: ALL there, LOCAL here"
-              description: >-
-                The Pi-holes do not filter alike: a sync did not run, or one of them was changed manually.
-                pihole_config_drift_items shows how many entries differ.
-              runbook_url: "http://exporter/runbooks/PiholeConfigDrift.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 35m, alertname: PiholeConfigDrift}

@@ -31,13 +31,6 @@ tests:
               summary: >-
                 a: clients have waited or failed for 1m 0s; m: sessions queue behind a lock; pid 1234567 of psql, idle in
                 transaction, holds a lock (1m 35s old)
-              description: >-
-                The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the
-                application's identity. A failover does not help. The exporter's status page shows the details and what to
-                do.
-              runbook_url: "http://exporter/runbooks/PostgresClientsBlocked.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 7m, alertname: PostgresClientsBlocked}
 
   - name: "PostgresClientsBlocked: the last sample of a dead exporter expires"
@@ -73,12 +66,6 @@ tests:
             exp_annotations:
               summary: >-
                 a/m: responds, but the exporter cannot open a new session; rejects the login
-              description: >-
-                Leader, outages and lag are monitored, but some alerts cannot fire for this member. The exporter's role
-                lacks pg_monitor, its queries take too long, or its new connections fail. The status page shows the error.
-              runbook_url: "http://exporter/runbooks/PostgresDetailsHidden.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresTargetSilent: a PgBouncer and the application of a cannot be checked; b pages instead"
     interval: 15s
@@ -99,20 +86,10 @@ tests:
             exp_annotations:
               summary: >-
                 a/m:6432: pgbouncer cannot be checked by any exporter
-              description: >-
-                The exporter's status page shows the error.
-              runbook_url: "http://exporter/runbooks/PostgresTargetSilent.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {collector: application, target: a, site: all, severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: >-
                 a: application cannot be checked by any exporter
-              description: >-
-                The exporter's status page shows the error.
-              runbook_url: "http://exporter/runbooks/PostgresTargetSilent.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "PostgresOldTransaction: a young transaction keeps a session waiting"
     interval: 15s
@@ -130,13 +107,6 @@ tests:
               summary: >-
                 a/m: a transaction has been open for 1m 35s; pid 1234567 of psql, idle in transaction, holds a lock (1m 35s
                 old)
-              description: >-
-                While it is open, VACUUM removes no row that has died since, tables bloat, and its locks remain. Usually a
-                session is idle in transaction, or a prepared transaction was never committed. Find its owner before you end
-                it.
-              runbook_url: "http://exporter/runbooks/PostgresOldTransaction.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresConnectionsNearLimit: a role is at its own limit"
     interval: 15s
@@ -159,12 +129,6 @@ tests:
             exp_annotations:
               summary: >-
                 a/m: 10% of the connections are in use; role shop: is at its limit
-              description: >-
-                Reserved connections do not count. At 100 % clients get "too many clients". Find out which application holds
-                them, and in which state.
-              runbook_url: "http://exporter/runbooks/PostgresConnectionsNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresWraparoundApproaching: a sequence"
     interval: 15s
@@ -184,9 +148,6 @@ tests:
                 a/m: 90% of the sequence IDs are used
               description: >-
                 Inserts fail at 100%. Change the column to bigint.
-              runbook_url: "http://exporter/runbooks/PostgresWraparoundApproaching.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresSlotRetention: a slot near a limit that is below the objective"
     interval: 1m
@@ -215,12 +176,6 @@ tests:
             exp_annotations:
               summary: >-
                 a/m: slot cdc is lost, so its reader cannot continue
-              description: >-
-                The reader of this slot has stopped, or is too slow. pg_wal grows until the disk is full, or until the slot
-                reaches its limit and is dropped; its standby must then be rebuilt.
-              runbook_url: "http://exporter/runbooks/PostgresSlotRetention.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresArchiverFailing: without any success, the oldest waiting file gives the duration"
     interval: 15s
@@ -241,12 +196,6 @@ tests:
             exp_annotations:
               summary: >-
                 a/m: no WAL archived for 6m 0s
-              description: >-
-                Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that point,
-                and pg_wal grows until the disk is full, which stops the leader.
-              runbook_url: "http://exporter/runbooks/PostgresArchiverFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "PostgresStandbyMissing: two clusters that lose the same machine get its label"
     interval: 15s

@@ -25,12 +25,6 @@ tests:
                          component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: the state of the master is unknown, although an exporter polls it every 1s"
-              description: >-
-                The exporter runs, but it cannot reach any Sentinel, is rejected by the master at login, or gets no
-                response. Redis may be healthy. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/RedisNobodyLooking.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisNobodyLooking}
     promql_expr_test:
       - eval_time: 165s
@@ -59,13 +53,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: no Sentinel responds to any exporter"
-              description: >-
-                The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
-                addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
-                or the network are wrong.
-              runbook_url: "http://exporter/runbooks/RedisNoSentinelAnswers.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: RedisNoSentinelAnswers}
 
   - name: "RedisNoExporter: fires after 90 s, if down or missing; one of two observers is
@@ -85,12 +72,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "redis-sentinel: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and
-                no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/RedisNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: RedisNoExporter}
 
   - name: "RedisNoExporter: also if no observer was ever there: a missing job"
@@ -106,12 +87,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "redis-sentinel: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and
-                no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/RedisNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "RedisExporterDown: fires after 5 min, if another observer answers; b missing, and all
       down, are quiet; resolves"
@@ -129,12 +104,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a: the exporter does not respond"
-              description: >-
-                Another exporter still monitors the service, but only from its own site. The view of clients on this
-                exporter's site is missing, and so is the state of the link from there.
-              runbook_url: "http://exporter/runbooks/RedisExporterDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: RedisExporterDown}
       - {eval_time: 17m, alertname: RedisExporterDown}
 
@@ -162,13 +131,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: no events received from this Sentinel"
-              description: >-
-                It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the
-                events of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a
-                failure.
-              runbook_url: "http://exporter/runbooks/RedisEventsUnheard.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: RedisEventsUnheard}
 
   - name: "RedisReloadFailed: fires after a minute, for the observer that it is; b taken, c
@@ -194,10 +156,4 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a: the exporter rejected its new configuration"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/RedisReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: RedisReloadFailed}

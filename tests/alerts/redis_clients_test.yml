@@ -35,9 +35,6 @@ tests:
               summary: "a: clients have been unable to reach the master for 45s"
               description: >-
                 The master is not down, but new connections fail at the address that clients use; proxy:6379: it leads astray.
-              runbook_url: "http://exporter/runbooks/RedisWriteRouteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 300s, alertname: RedisWriteRouteDown}
 
   - name: "RedisNoMaster: says that it is new clients that fail"
@@ -55,9 +52,6 @@ tests:
             exp_annotations:
               summary: "a: new clients have failed for 1m 0s"
               description: "n1: it is full. Clients have been unable to write for longer than a failover may take."
-              runbook_url: "http://exporter/runbooks/RedisNoMaster.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisFailoverNotPossible: names a replica with another password"
     interval: 15s
@@ -75,9 +69,6 @@ tests:
               description: >-
                 If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports; n2: it is locked.
                 Too few Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
-              runbook_url: "http://exporter/runbooks/RedisFailoverNotPossible.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisNoMaster: a master that the Sentinels have forgotten fails new clients"
     interval: 15s
@@ -94,9 +85,6 @@ tests:
             exp_annotations:
               summary: "a: new clients have failed for 30s"
               description: "n1: it is forgotten. Clients have been unable to write for longer than a failover may take."
-              runbook_url: "http://exporter/runbooks/RedisNoMaster.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisNobodyLooking: a has an unknown route, b unchecked new clients, d too many masters;
       c is checked by another observer"

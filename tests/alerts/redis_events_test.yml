@@ -39,12 +39,6 @@ tests:
                          master_name: a}
             exp_annotations:
               summary: "a: m2 took over from m1 (failover) at 00:00 UTC"
-              description: >-
-                The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the old
-                master failed, whether anything was lost, and whether it follows the new one.
-              runbook_url: "http://exporter/runbooks/RedisFailover.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: RedisFailover}
     promql_expr_test:
       - eval_time: 60m
@@ -73,9 +67,6 @@ tests:
             exp_annotations:
               summary: "a: n1 restarted 3 times within an hour"
               description: Each restart ended all its connections. Its log, or the kernel's, shows why it stops.
-              runbook_url: "http://exporter/runbooks/RedisFailover.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 64m, alertname: RedisFailover}
 
   - name: "RedisFailover: of two observers one calls it a switchover and the other knows better: a
@@ -256,12 +247,6 @@ tests:
                          component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: no writable master for at least 12s, longer than the objective"
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is
-                ongoing, follow RedisNoMaster. This alert is for reporting.
-              runbook_url: "http://exporter/runbooks/RedisRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 63m, alertname: RedisRtoMissed}
     promql_expr_test:
       - eval_time: 60m
@@ -291,12 +276,6 @@ tests:
                          component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: no writable master for at least 2m 0s, longer than the objective"
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is
-                ongoing, follow RedisNoMaster. This alert is for reporting.
-              runbook_url: "http://exporter/runbooks/RedisRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisWritesLost: knows for an hour what is more than the objective allows, by the higher of two
       observers' low bounds; not b boundary, c long ago, before a small one, d missing loss, e missing objective"
@@ -385,14 +364,6 @@ tests:
                          priority: P1, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: at least 1.09k writes were lost when m2 took over from m1 (switchover)"
-              description: >-
-                Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover)
-                on a busy master does this every time, and the runbook says how to switch without a
-                loss. Test writes are those of the exporter's canary: they are also lost if the data
-                set is reset, or if a restart loses the last second.
-              runbook_url: "http://exporter/runbooks/RedisWritesLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - eval_time: 4m
         alertname: RedisWritesLost
         exp_alerts:
@@ -400,28 +371,12 @@ tests:
                          priority: P1, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: at least 1.09k writes were lost when m2 took over from m1 (switchover)"
-              description: >-
-                Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover)
-                on a busy master does this every time, and the runbook says how to switch without a
-                loss. Test writes are those of the exporter's canary: they are also lost if the data
-                set is reset, or if a restart loses the last second.
-              runbook_url: "http://exporter/runbooks/RedisWritesLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {scope: e, from: m1, to: m2, kind: failover, severity: critical,
                          priority: P1, component: redis, site: all, master_name: e}
             exp_annotations:
               summary: >-
                 e: at least 7 writes were lost when m2 took over from m1 (failover), 6m 40s of work and
                 more than the objective allows
-              description: >-
-                Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover)
-                on a busy master does this every time, and the runbook says how to switch without a
-                loss. Test writes are those of the exporter's canary: they are also lost if the data
-                set is reset, or if a restart loses the last second.
-              runbook_url: "http://exporter/runbooks/RedisWritesLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=e"
-              status_url: "http://exporter/"
       - {eval_time: 66m, alertname: RedisWritesLost}
     promql_expr_test:
       - eval_time: 59m
@@ -456,22 +411,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: at least 3 test writes are gone"
-              description: &lost >-
-                Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind
-                switchover) on a busy master does this every time, and the runbook says how to switch
-                without a loss. Test writes are those of the exporter's canary: they are
-                also lost if the data set is reset, or if a restart loses the last second.
-              runbook_url: "http://exporter/runbooks/RedisWritesLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {scope: b, master_name: b, severity: critical, priority: P1, component: redis,
                          site: all, from: m1, to: m2, kind: failover}
             exp_annotations:
               summary: "b: at least 7 writes were lost when m2 took over from m1 (failover)"
-              description: *lost
-              runbook_url: "http://exporter/runbooks/RedisWritesLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=b"
-              status_url: "http://exporter/"
     promql_expr_test:
       - eval_time: 2m
         expr: 'count by (scope) (ALERTS{alertname="RedisWritesLost",alertstate="firing"})'
@@ -525,12 +468,6 @@ tests:
                          priority: P2, component: redis, site: all}
             exp_annotations:
               summary: "a: the Sentinels aborted a failover because no replica was eligible"
-              description: >-
-                They began a failover and could not finish it: there were too few votes, no replica was eligible, or the
-                replica did not become a master in time. They try again after twice the failover-timeout.
-              runbook_url: "http://exporter/runbooks/RedisFailoverAborted.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 14m, alertname: RedisFailoverAborted}
     promql_expr_test:
       - eval_time: 7m

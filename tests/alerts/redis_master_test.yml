@@ -45,10 +45,6 @@ tests:
                          component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: no writable master for 40s (deployment shop)"
-              description: "Clients have been unable to write for longer than a failover may take."
-              runbook_url: "http://exporter/runbooks/RedisNoMaster.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 300s, alertname: RedisNoMaster}
     promql_expr_test:
       - eval_time: 120s
@@ -74,9 +70,6 @@ tests:
               summary: "a: no writable master for 1m 0s"
               description: >-
                 n2: it could not save. No failover: they are in TILT. Clients have been unable to write for longer than a failover may take.
-              runbook_url: "http://exporter/runbooks/RedisNoMaster.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
 
   - name: "RedisNoMaster: the boundary itself is quiet; a failed scrape changes nothing (b), nor does
       what an observer said before it died (c)"
@@ -136,13 +129,6 @@ tests:
                          component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: two masters accepted writes at the same time, for at least 30s"
-              description: >-
-                This is longer than Sentinel needs to demote the second master. The network may be partitioned, or no
-                Sentinel may know that node. Writes to the master that is not announced will be lost. The runbook explains
-                which one to stop.
-              runbook_url: "http://exporter/runbooks/RedisSplitBrain.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisSplitBrain}
     promql_expr_test:
       - eval_time: 105s
@@ -191,14 +177,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the Sentinels send clients to 2 different masters"
-              description: >-
-                In a failover they disagree for a second or two; this has lasted longer. Clients
-                write to the master that their Sentinel names, and the writes of one side will be
-                lost. The Sentinels are cut off from each other, or were configured separately.
-                If one only names a loopback address, its clients fail instead.
-              runbook_url: "http://exporter/runbooks/RedisSentinelsDisagree.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: RedisSentinelsDisagree}
     promql_expr_test:
       - eval_time: 105s
@@ -236,12 +214,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the Sentinels cannot fail over now: they are in TILT"
-              description: >-
-                If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Too few
-                Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
-              runbook_url: "http://exporter/runbooks/RedisFailoverNotPossible.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: RedisFailoverNotPossible}
     promql_expr_test:
       - eval_time: 105s
@@ -269,12 +241,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the Sentinels cannot fail over now: no_majority"
-              description: >-
-                If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Too few
-                Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
-              runbook_url: "http://exporter/runbooks/RedisFailoverNotPossible.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - eval_time: 150s
         alertname: RedisFailoverNotPossible
         exp_alerts:
@@ -282,22 +248,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: the Sentinels cannot fail over now: no_majority"
-              description: >-
-                If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Too few
-                Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
-              runbook_url: "http://exporter/runbooks/RedisFailoverNotPossible.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: b, severity: critical, priority: P1, component: redis,
                          site: all}
             exp_annotations:
               summary: "b: the Sentinels cannot fail over now:"
-              description: >-
-                If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Too few
-                Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
-              runbook_url: "http://exporter/runbooks/RedisFailoverNotPossible.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=b"
-              status_url: "http://exporter/"
 
   - name: "RedisFailoverNotPossible: a never had a replica; b should have some; c had one until it was reset; d
       is in the pause after a failed attempt, of which RedisFailoverAborted tells"
@@ -351,22 +305,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: 2 Sentinels are missing"
-              description: >-
-                The others can still fail over, but perhaps not if one more is lost. Check whether
-                the Sentinel is down, cut off, or no longer monitors this master.
-              runbook_url: "http://exporter/runbooks/RedisSentinelMissing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: b, severity: warning, priority: P2, component: redis,
                          site: all}
             exp_annotations:
               summary: "b: 1 Sentinel is missing"
-              description: >-
-                The others can still fail over, but perhaps not if one more is lost. Check whether
-                the Sentinel is down, cut off, or no longer monitors this master.
-              runbook_url: "http://exporter/runbooks/RedisSentinelMissing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=b"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: RedisSentinelMissing}
     promql_expr_test:
       - eval_time: 150s
@@ -437,22 +379,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: 1 replica is missing"
-              description: >-
-                Fewer replicas than expected respond and are connected to the master. Find out which one is missing, and
-                whether it is down, is loading its data, or cannot replicate.
-              runbook_url: "http://exporter/runbooks/RedisReplicaMissing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: c, severity: warning, priority: P2, component: redis,
                          site: all}
             exp_annotations:
               summary: "c: 2 replicas are missing"
-              description: >-
-                Fewer replicas than expected respond and are connected to the master. Find out which one is missing, and
-                whether it is down, is loading its data, or cannot replicate.
-              runbook_url: "http://exporter/runbooks/RedisReplicaMissing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=c"
-              status_url: "http://exporter/"
       - {eval_time: 7m, alertname: RedisReplicaMissing}
     promql_expr_test:
       - eval_time: 195s
@@ -502,13 +432,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: Sentinel waits 8.1s before it declares a master down"
-              description: >-
-                A failover takes a second or two longer than down-after-milliseconds, so the
-                recovery time objective cannot be met. Lower the value on every Sentinel, or raise
-                the objective.
-              runbook_url: "http://exporter/runbooks/RedisDownAfterTooLong.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisDownAfterTooLong}
 
   - name: "RedisConfigMismatch: fires after 5 min, seen by one of two observers; b for a moment, c
@@ -533,12 +456,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a: the Sentinels have different values for quorum"
-              description: >-
-                SENTINEL SET changes only one Sentinel. In a failover, the settings of the Sentinel that leads it apply.
-                If the key is epoch, one Sentinel has missed the last failover. If it is deployment, some configured Sentinels know nothing of the others: they started apart, or belong to another deployment.
-              runbook_url: "http://exporter/runbooks/RedisConfigMismatch.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisConfigMismatch}
 
   - name: "RedisSentinelTilt: fires at once, by one of two observers, and b for one that no
@@ -561,12 +478,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: this Sentinel went into TILT"
-              description: >-
-                Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its
-                host may be overloaded, may have been suspended, or may set its clock in steps.
-              runbook_url: "http://exporter/runbooks/RedisSentinelTilt.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 285s, alertname: RedisSentinelTilt}
       - {eval_time: 12m, alertname: RedisSentinelTilt}
     promql_expr_test:

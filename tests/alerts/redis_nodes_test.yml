@@ -34,13 +34,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "m/a: cannot write its append-only file"
-              description: >-
-                The node refuses writes and even PING. If it is a master, Sentinel considers it down
-                and fails over. Usually the disk is full. A replica would lose in a restart what it
-                has received since.
-              runbook_url: "http://exporter/runbooks/RedisAofWriteFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=m"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: RedisAofWriteFailing}
     promql_expr_test:
       - eval_time: 105s
@@ -71,13 +64,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "m/a: cannot save its snapshot"
-              description: >-
-                The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork.
-                With stop-writes-on-bgsave-error the master will refuse writes, and full copies for
-                replicas may fail as well.
-              runbook_url: "http://exporter/runbooks/RedisRdbFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=m"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisRdbFailing}
 
   - name: "RedisWritesRefused: fires when it lasts for 4 min, for two observers once; b a handful
@@ -109,12 +95,6 @@ tests:
                          priority: P1, component: redis, site: all}
             exp_annotations:
               summary: "m/a: refused writes with OOM 360 times in the last three minutes"
-              description: >-
-                OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer
-                replicas follow it than min-replicas-to-write requires.
-              runbook_url: "http://exporter/runbooks/RedisWritesRefused.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=m"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: RedisWritesRefused}
 
   - name: "RedisReadOnlyErrors: fires when clients stay on the old master for 4 min, for two
@@ -144,12 +124,6 @@ tests:
             exp_annotations:
               summary: >-
                 m/a: clients tried to write to this replica 180 times in the last three minutes
-              description: >-
-                All of these writes failed. The clients did not query Sentinel for the new master after a failover, or
-                have a fixed address. Restart or reconfigure them.
-              runbook_url: "http://exporter/runbooks/RedisReadOnlyErrors.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=m"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: RedisReadOnlyErrors}
 
   - name: "RedisClientsRefused: fires when the master has refused clients for 2 min, for two observers once; b a
@@ -185,12 +159,6 @@ tests:
             exp_annotations:
               summary: >-
                 m/a: the master refused clients with WRONGPASS 180 times in the last three minutes
-              description: >-
-                The master rejects clearly more logins than usual, so Redis is down for these clients. Users and passwords
-                are not replicated: after a failover the new master may lack some.
-              runbook_url: "http://exporter/runbooks/RedisClientsRefused.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=m"
-              status_url: "http://exporter/"
       - {eval_time: 16m, alertname: RedisClientsRefused}
 
   - name: "RedisCanaryFailing: fires when it failed for a minute of three; b another observer can
@@ -232,14 +200,6 @@ tests:
               summary: >-
                 a: the master looks healthy, but test writes failed for 1m 15s of the last three
                 minutes
-              description: >-
-                The exporter's canary writes as a client does, and fails, although the node reports
-                that it is a writable master. Clients have the same problem: writes are refused, the
-                address that the Sentinels announce cannot be reached, or the master hangs for
-                moments.
-              runbook_url: "http://exporter/runbooks/RedisCanaryFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: RedisCanaryFailing}
 
   - name: "RedisDatasetReset: fires for five minutes, seen by one of two observers; b an old one, c
@@ -264,13 +224,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a/r1: lost data"
-              description: >-
-                At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or
-                none, it copied a master that did, or a failover promoted a replica without the data. If a node still has
-                the data, stop that node now.
-              runbook_url: "http://exporter/runbooks/RedisDatasetReset.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: RedisDatasetReset}
     promql_expr_test:
       - eval_time: 5m
@@ -359,35 +312,14 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a/na: does not save its data (expected persistence: aof)"
-              description: >-
-                The exporter's configuration says that the data must survive a restart. This node
-                writes no append-only file, or has saved no snapshot for hours. If a master restarts
-                empty, its replicas become empty, too.
-              runbook_url: "http://exporter/runbooks/RedisPersistenceOff.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: b, node: nb, kind: rdb, severity: critical, priority: P1,
                          component: redis, site: all}
             exp_annotations:
               summary: "b/nb: does not save its data (expected persistence: rdb)"
-              description: >-
-                The exporter's configuration says that the data must survive a restart. This node
-                writes no append-only file, or has saved no snapshot for hours. If a master restarts
-                empty, its replicas become empty, too.
-              runbook_url: "http://exporter/runbooks/RedisPersistenceOff.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=b"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: c, node: nc, kind: any, severity: critical, priority: P1,
                          component: redis, site: all}
             exp_annotations:
               summary: "c/nc: does not save its data (expected persistence: any)"
-              description: >-
-                The exporter's configuration says that the data must survive a restart. This node
-                writes no append-only file, or has saved no snapshot for hours. If a master restarts
-                empty, its replicas become empty, too.
-              runbook_url: "http://exporter/runbooks/RedisPersistenceOff.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=c"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisPersistenceOff}
 
   - name: "RedisMemoryNearLimit: fires after 5 min, for two observers once; b boundary, c without a
@@ -429,13 +361,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a/a: uses 90% of its memory limit"
-              description: >-
-                At the limit, maxmemory-policy decides: keys are evicted, or writes are refused
-                (noeviction, OOM). Find out what has grown, or raise maxmemory while the host has
-                memory left.
-              runbook_url: "http://exporter/runbooks/RedisMemoryNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisMemoryNearLimit}
 
   - name: "RedisClientsNearLimit: fires after 5 min, for two observers once; b boundary, c without
@@ -477,10 +402,4 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a/a: 90% of the allowed clients are connected"
-              description: >-
-                At maxclients, new connections are refused, including those of Sentinel and of this
-                exporter. Sentinel may then declare the master down.
-              runbook_url: "http://exporter/runbooks/RedisClientsNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: RedisClientsNearLimit}

@@ -30,22 +30,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: 1 Sentinel is gone, but still listed"
-              description: >-
-                All expected Sentinels respond, if their number is configured, but they still list others. Sentinels never
-                forget each other, and each one counts towards the majority that a failover needs.
-              runbook_url: "http://exporter/runbooks/RedisGhostSentinel.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: e, severity: warning, priority: P2, component: redis,
                          site: all}
             exp_annotations:
               summary: "e: 1 Sentinel is gone, but still listed"
-              description: >-
-                All expected Sentinels respond, if their number is configured, but they still list others. Sentinels never
-                forget each other, and each one counts towards the majority that a failover needs.
-              runbook_url: "http://exporter/runbooks/RedisGhostSentinel.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=e"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: RedisGhostSentinel}
 
   - name: "RedisReplicaListWrong: ghosts and unknown ones fire after 10 min, seen by one of two
@@ -80,38 +68,14 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a: 1 ghost replica"
-              description: >-
-                ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its
-                address next is made a replica and loses its data. unknown: this replica follows the
-                master, but no Sentinel lists it. A failover neither promotes nor reconfigures it,
-                unless it is unlisted because of replica-announced no.
-              runbook_url: "http://exporter/runbooks/RedisReplicaListWrong.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: e, kind: ghost, severity: warning, priority: P2,
                          component: redis, site: all}
             exp_annotations:
               summary: "e: 1 ghost replica"
-              description: >-
-                ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its
-                address next is made a replica and loses its data. unknown: this replica follows the
-                master, but no Sentinel lists it. A failover neither promotes nor reconfigures it,
-                unless it is unlisted because of replica-announced no.
-              runbook_url: "http://exporter/runbooks/RedisReplicaListWrong.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=e"
-              status_url: "http://exporter/"
           - exp_labels: {master_name: a, kind: unknown, severity: warning, priority: P2,
                          component: redis, site: all}
             exp_annotations:
               summary: "a: 2 unknown replicas"
-              description: >-
-                ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its
-                address next is made a replica and loses its data. unknown: this replica follows the
-                master, but no Sentinel lists it. A failover neither promotes nor reconfigures it,
-                unless it is unlisted because of replica-announced no.
-              runbook_url: "http://exporter/runbooks/RedisReplicaListWrong.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: RedisReplicaListWrong}
 
   - name: "RedisReplicationLoop: fires after 90 s, seen by one of two observers; b for less, c
@@ -132,12 +96,6 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: replication loop: some replicas follow each other instead of the master"
-              description: >-
-                What clients write to the master does not reach these replicas. If one of them is
-                promoted, those writes are lost.
-              runbook_url: "http://exporter/runbooks/RedisReplicationLoop.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: RedisReplicationLoop}
     promql_expr_test:
       - eval_time: 105s
@@ -181,13 +139,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a/r2: 2MiB behind its master"
-              description: >-
-                This is more than the objective allows, and has lasted for more than a minute. Reads
-                from this replica are outdated, and if it were promoted now, that much would be
-                lost. Check whether the link or the node is too slow.
-              runbook_url: "http://exporter/runbooks/RedisReplicationLag.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: RedisReplicationLag}
     promql_expr_test:
       - eval_time: 105s
@@ -227,10 +178,4 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: a replica can be disconnected for only 30s"
-              description: >-
-                At the current write rate, the master's backlog covers less time than the objective requires. A replica
-                that is disconnected for longer needs a full resynchronisation, which puts load on the master.
-              runbook_url: "http://exporter/runbooks/RedisBacklogTooSmall.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 20m, alertname: RedisBacklogTooSmall}

@@ -44,9 +44,6 @@ tests:
                 from it are outdated, and a failover to it would lose writes or take long. Check
                 whether it receives WAL (link, slot) or only replays it too slowly (a long query,
                 I/O).
-              runbook_url: "http://exporter/runbooks/PostgresReplicationLag.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresReplicationLag}
 
   - name: "PostgresReplicationLag: the link between the sites is cut: one observer sees the leader and
@@ -145,32 +142,14 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: no standby on site s can be promoted"
-              description: >-
-                The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
-                others are down, too far behind, not synchronous, or tagged nofailover. Restore one of them.
-              runbook_url: "http://exporter/runbooks/PostgresNoFailoverCandidate.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
           - exp_labels: {pg_cluster: no-sites, target_site: local, site: local, severity: critical, priority: P1,
                          component: postgres}
             exp_annotations:
               summary: "no-sites: no standby can be promoted"
-              description: >-
-                The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
-                others are down, too far behind, not synchronous, or tagged nofailover. Restore one of them.
-              runbook_url: "http://exporter/runbooks/PostgresNoFailoverCandidate.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=no-sites"
-              status_url: "http://exporter/"
           - exp_labels: {pg_cluster: spans, target_site: s, site: s, severity: critical, priority: P1,
                          component: postgres}
             exp_annotations:
               summary: "spans: no standby on site s can be promoted"
-              description: >-
-                The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
-                others are down, too far behind, not synchronous, or tagged nofailover. Restore one of them.
-              runbook_url: "http://exporter/runbooks/PostgresNoFailoverCandidate.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=spans"
-              status_url: "http://exporter/"
       - {eval_time: 195s, alertname: PostgresStandbyMissing}
       - {eval_time: 6m, alertname: PostgresNoFailoverCandidate}
 
@@ -226,12 +205,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: 1 member is missing on site s"
-              description: >-
-                Fewer members than expected respond, follow the leader and share its history. The site can still lose one
-                more. Find out which member is missing, and why it does not follow.
-              runbook_url: "http://exporter/runbooks/PostgresStandbyMissing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: PostgresStandbyMissing}
 
   - name: "PostgresStandbyMissing: a does not stream, b diverged (as one of two observers says), c is of
@@ -321,13 +294,6 @@ tests:
                          priority: P1, component: postgres}
             exp_annotations:
               summary: "a: no member on site cloud follows the leader, 1 expected"
-              description: >-
-                The leader on the other site is up, but no member on this site responds, follows it and shares its
-                history. If the leader's site were lost now, all writes since then would be lost with it. Check the link
-                between the sites, then the members on this site.
-              runbook_url: "http://exporter/runbooks/PostgresSiteWithoutStandby.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 7m, alertname: PostgresSiteWithoutStandby}
 
   - name: "PostgresReplicationLag: a standby that is delayed on purpose (recovery_min_apply_delay) is

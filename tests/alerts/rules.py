@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import subprocess
+from typing import Any
 
 import yaml
 
@@ -12,6 +13,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 ALERTS = ROOT / "alerts"
 ADDRESSES = HERE / "addresses.rules"
+ANNOTATIONS = HERE / "annotations.yml"
 
 # For promtool, whose small heap is otherwise collected so often that it takes a quarter of the time.
 FAST_GO = os.environ | {"GOGC": "800"}
@@ -63,6 +65,40 @@ def tests_in(text):
     head, *tests = re.split(r"^(?=  - name:)", text, flags=re.M)
     addresses = f", {ADDRESSES}" if f"{ADDRESSES.name}]" in head else ""
     return lambda rules: re.sub(r"(?<=^rule_files: \[).*(?=\])", rules + addresses, head, flags=re.M), tests
+
+
+def as_strings(text: str) -> Any:
+    """Reads YAML without converting its scalars, so that the samples 0x40 do not become 64."""
+    return yaml.load(text, getattr(yaml, "CBaseLoader", yaml.BaseLoader))
+
+
+@functools.cache
+def usual_annotations() -> dict[str, dict[str, str]]:
+    return dict(as_strings(ANNOTATIONS.read_text()))
+
+
+def annotations_of(alert: str, labels: dict[str, str]) -> dict[str, str]:
+    """The annotations that a test need not state, with the addresses of addresses.rules."""
+    if alert not in usual_annotations():
+        raise SystemExit(f"{alert}: has no entry in {ANNOTATIONS.name}")
+    usual = usual_annotations()[alert]
+    return {"description": usual.get("description", ""),
+            "runbook_url": f"http://exporter/runbooks/{alert}.md",
+            "dashboard_url": "http://grafana/d/" + usual["dashboard"].format_map(labels),
+            "status_url": "http://exporter/"}
+
+
+def with_annotations(text: str) -> str:
+    """Completes a file of tests for promtool, which compares all annotations of an alert."""
+    file = as_strings(text)
+    for test in file["tests"]:
+        for moment in test.get("alert_rule_test", []):
+            for alert in moment.get("exp_alerts", []):
+                alert["exp_annotations"] = annotations_of(moment["alertname"], alert["exp_labels"]) | alert["exp_annotations"]
+        for query in test.get("promql_expr_test", []):
+            for sample in query.get("exp_samples", []):
+                sample["value"] = float(sample["value"])
+    return json.dumps(file, ensure_ascii=False)
 
 
 def alerts_in(test):

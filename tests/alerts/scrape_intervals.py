@@ -11,6 +11,8 @@ import re
 
 import yaml
 
+from rules import as_strings
+
 OTHER = {15: 60, 60: 15}
 UNITS = {"s": 1, "m": 60, "h": 3600}
 
@@ -86,7 +88,7 @@ def asked(test, late):
 
 def at_other_pace(text):
     """Returns the test file converted to the other interval, or a false value if it has no test to convert."""
-    file = yaml.load(text, Loader=yaml.BaseLoader)  # This loader does not read 0x40 as a number.
+    file = as_strings(text)
     tests = []
     for test in file["tests"]:
         interval = seconds(test["interval"])

@@ -32,12 +32,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: etcd on site s has no quorum"
-              description: >-
-                No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's
-                leader steps down after about ttl seconds. No member can be promoted until etcd is back.
-              runbook_url: "http://exporter/runbooks/PostgresDcsWithoutQuorum.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresDcsWithoutQuorum}
 
   - name: "PostgresDcsMemberDown: a fires after five minutes; b all healthy (boundary), c two observers,
@@ -76,13 +70,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: 1 etcd member is unhealthy on site s"
-              description: >-
-                etcd still has a quorum, but fewer healthy members than configured. Of three, one
-                more failure makes Patroni's leader step down. Bring the member back before you
-                change anything else.
-              runbook_url: "http://exporter/runbooks/PostgresDcsMemberDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresDcsMemberDown}
 
   - name: "PostgresHaproxyMismatch: a fires after 90 s, for two observers once; b a change of leader
@@ -107,12 +94,6 @@ tests:
                          server: a, member: m, severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: "p: HAProxy's primary/a disagrees with the role that m reports over SQL"
-              description: >-
-                HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its checks
-                query Patroni, and Patroni or the check has disagreed with SQL for more than a minute.
-              runbook_url: "http://exporter/runbooks/PostgresHaproxyMismatch.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: PostgresHaproxyMismatch}
 
   - name: "PostgresConnectionsNearLimit: a fires after five minutes; b boundary, c two observers are not
@@ -166,12 +147,6 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: 81% of the connections are in use"
-              description: >-
-                Reserved connections do not count. At 100 % clients get "too many clients". Find out
-                which application holds them, and in which state.
-              runbook_url: "http://exporter/runbooks/PostgresConnectionsNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresConnectionsNearLimit}
 
   - name: "PostgresPoolNearLimit: a fires after five minutes; b boundary, c two observers, d missing
@@ -206,12 +181,6 @@ tests:
                          severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: "p/m: a has 17 sessions, close to the limit of its pool"
-              description: >-
-                When the pool is full, requests wait for a session. Look for sessions that are idle
-                in transaction or wait for a lock before you enlarge the pool.
-              runbook_url: "http://exporter/runbooks/PostgresPoolNearLimit.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: PostgresPoolNearLimit}
 
   - name: "PostgresDcsWithoutQuorum: quiet while etcd answers no observer, but Patroni (a); not if Patroni

@@ -20,12 +20,6 @@ tests:
           - exp_labels: {scope: home, severity: critical, priority: P1, component: site, site: all}
             exp_annotations:
               summary: "home: it is unknown whether the site serves users"
-              description: >-
-                An exporter runs, but its own network is down, no reference address responds, or the site rejects it. The
-                site may be healthy. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteNobodyLooking.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteNobodyLooking}
     promql_expr_test:
       - eval_time: 120s
@@ -48,12 +42,6 @@ tests:
                          all}
             exp_annotations:
               summary: "site-probe: no exporter responds"
-              description: >-
-                Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored,
-                and no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-              runbook_url: "http://exporter/runbooks/SiteNoExporter.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 6m, alertname: SiteNoExporter}
 
   - name: "SiteExporterDown: fires after 5 min, if another observer answers; all down, or missing, are
@@ -72,10 +60,6 @@ tests:
                          site, site: all}
             exp_annotations:
               summary: "a: the exporter does not respond"
-              description: "Another exporter still monitors the service, but only from its own location."
-              runbook_url: "http://exporter/runbooks/SiteExporterDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: SiteExporterDown}
     promql_expr_test:
       - eval_time: 17m
@@ -99,12 +83,6 @@ tests:
           - exp_labels: {job: site-probe, instance: a, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "a: the exporter drops samples that exceed its limit"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/SiteReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: SiteReloadFailed}
 
   - name: "SiteReloadFailed: fires after a minute, for the observer that it is; b taken, c missing, d
@@ -128,12 +106,6 @@ tests:
                          site, site: all}
             exp_annotations:
               summary: "a: the exporter rejected its new configuration"
-              description: >-
-                The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-                key. Dropped samples and internal errors can hide a problem: its status page has the details.
-              runbook_url: "http://exporter/runbooks/SiteReloadFailed.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 5m, alertname: SiteReloadFailed}
     promql_expr_test:
       - eval_time: 90s

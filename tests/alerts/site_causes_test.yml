@@ -21,36 +21,18 @@ tests:
           - exp_labels: {scope: ns2, severity: critical, priority: P1, component: site, site: all}
             exp_annotations:
               summary: "ns2: clients of this resolver are not served: it keeps it"
-              description: >-
-                Clients of other resolvers are served. This resolver returns another address for the public name, or
-                none, so its clients cannot reach the service.
-              runbook_url: "http://exporter/runbooks/SiteClientsNotServed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - eval_time: 6m
         alertname: SiteResolverDown
         exp_alerts:
           - exp_labels: {scope: ns3, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "ns3: this resolver is silent, and others serve their clients"
-              description: >-
-                Clients with a second resolver wait slightly longer for each name. Clients with only this one cannot
-                reach the service. If it is a Pi-hole, pihole-exporter shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteResolverDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - eval_time: 6m
         alertname: SiteResolverStale
         exp_alerts:
           - exp_labels: {resolver: ns4, target_site: home, severity: warning, priority: P2, component: site, site: home}
             exp_annotations:
               summary: "ns4: still sends its clients to home"
-              description: >-
-                The record points to another site, and the resolver's cache should have expired. The resolver caches
-                responses for longer than their TTL, or has its own entry for the name.
-              runbook_url: "http://exporter/runbooks/SiteResolverStale.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 13m, alertname: SiteClientsNotServed}
 
   - name: "SiteDependencyDown: quotes the cause; a dead address and a new denial count, unless another exporter is served"
@@ -76,27 +58,12 @@ tests:
           - exp_labels: {target_site: none, check: zone, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "zone fails: its name fails"
-              description: >-
-                A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {target_site: none, check: pool, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "pool fails: one address fails (10.0.0.2)"
-              description: >-
-                A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
           - exp_labels: {target_site: none, check: page, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "page fails: now denied"
-              description: >-
-                A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "SiteRequestsFail: a crash loop fires; one long outage and many brief ones are quiet"
     interval: 15s
@@ -115,12 +82,6 @@ tests:
           - exp_labels: {target_site: loop, severity: critical, priority: P1, component: site, site: loop}
             exp_annotations:
               summary: "loop: at least 50% of the requests fail, and others are served"
-              description: >-
-                The site is up, but some users get errors. Check for one broken server behind the load balancer, or for
-                a limit that was reached.
-              runbook_url: "http://exporter/runbooks/SiteRequestsFail.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
 
   - name: "SiteCheckFailsOften: a crash loop fires; one restart is quiet"
     interval: 15s
@@ -151,22 +112,12 @@ tests:
           - exp_labels: {target_site: none, check: shop, severity: critical, priority: P1, component: site, site: none}
             exp_annotations:
               summary: "shop fails"
-              description: >-
-                A check that is marked to page fails for every exporter that can judge it.
-              runbook_url: "http://exporter/runbooks/SiteCheckDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - eval_time: 3m
         alertname: SiteDependencyDown
         exp_alerts:
           - exp_labels: {target_site: none, check: wiki, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "wiki fails"
-              description: >-
-                A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: SiteCheckDown}
 
   - name: "SitesDown: quotes the cause of each site, from an exporter that can judge it"
@@ -190,12 +141,6 @@ tests:
           - exp_labels: {answers: "no", severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
               summary: "No site serves the public name: cloud (connection refused) home (the certificate has expired)"
-              description: >-
-                Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the sites
-                failed together, check what they share: a deployment, a certificate, the database.
-              runbook_url: "http://exporter/runbooks/SitesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "SiteLost, SiteFailoverAwaited: a site that responds with any error is not lost; d and e are silent"
     interval: 15s
@@ -248,13 +193,6 @@ tests:
           - exp_labels: {target_site: cloud, severity: critical, priority: P1, component: site, site: cloud}
             exp_annotations:
               summary: "cloud: the standby site is not ready for a failover (the certificate has expired)"
-              description: >-
-                The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
-                unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
-                would not fail over.
-              runbook_url: "http://exporter/runbooks/SiteStandbyNotReady.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
 
   - name: "SiteStandbyNotReady: quotes why the provider's check fails"
     interval: 15s
@@ -272,13 +210,6 @@ tests:
           - exp_labels: {target_site: cloud, severity: critical, priority: P1, component: site, site: cloud}
             exp_annotations:
               summary: "cloud: the standby site is not ready for a failover (provider's check: connection refused)"
-              description: >-
-                The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
-                unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
-                would not fail over.
-              runbook_url: "http://exporter/runbooks/SiteStandbyNotReady.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
 
   - name: "SiteAddressDown, SiteRequestsFail: quote why the requests fail"
     interval: 15s
@@ -301,24 +232,12 @@ tests:
           - exp_labels: {target_site: home, address: 10.0.0.2, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
               summary: "home: its address 10.0.0.2 does not serve users, and another one does (a bad status)"
-              description: >-
-                DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
-                DNS, or repair the server behind it.
-              runbook_url: "http://exporter/runbooks/SiteAddressDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - eval_time: 3m
         alertname: SiteRequestsFail
         exp_alerts:
           - exp_labels: {target_site: home, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
               summary: "home: at least 20% of the requests fail, and others are served (the connection was reset)"
-              description: >-
-                The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
-                limit that was reached.
-              runbook_url: "http://exporter/runbooks/SiteRequestsFail.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
 
   - name: "SiteNobodyLooking: a paging check is unknown; one that is new, fails or does not page is quiet"
     interval: 15s
@@ -338,12 +257,6 @@ tests:
           - exp_labels: {scope: none, severity: critical, priority: P1, component: site, site: all}
             exp_annotations:
               summary: "Checks that page have no result, such as shop: now denied"
-              description: >-
-                An exporter runs, but its own network is down, no reference address responds, or the site rejects it. The
-                site may be healthy. The exporter's status page shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteNobodyLooking.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: SiteNobodyLooking}
 
   - name: "SiteCheckUnknown, SiteProviderCheckMisleads: the provider's check matters only with a standby"

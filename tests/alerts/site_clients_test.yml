@@ -18,12 +18,6 @@ tests:
           - exp_labels: {severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
               summary: "No client reaches the public service. a: says that the public name does not exist."
-              description: >-
-                The site that should be active is up, but no resolver sends its clients to an address that serves them.
-                Check the DNS record of the public name first.
-              runbook_url: "http://exporter/runbooks/SiteUnreachable.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteUnreachable}
       - {eval_time: 4m, alertname: SiteClientsNotServed}
 
@@ -59,12 +53,6 @@ tests:
           - exp_labels: {scope: a, severity: critical, priority: P1, component: site, site: all}
             exp_annotations:
               summary: "a: clients of this resolver are not served: it says that the public name does not exist"
-              description: >-
-                Clients of other resolvers are served. This resolver returns another address for the public name, or none,
-                so its clients cannot reach the service.
-              runbook_url: "http://exporter/runbooks/SiteClientsNotServed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteClientsNotServed}
       - {eval_time: 4m, alertname: SiteUnreachable}
 
@@ -90,12 +78,6 @@ tests:
           - exp_labels: {scope: a, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "a: this resolver does not answer, and others serve their clients"
-              description: >-
-                Clients with a second resolver wait slightly longer for each name. Clients with only this one cannot reach
-                the service. If it is a Pi-hole, pihole-exporter shows the reason.
-              runbook_url: "http://exporter/runbooks/SiteResolverDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 14m, alertname: SiteResolverDown}
     promql_expr_test:
       - eval_time: 6m
@@ -130,12 +112,6 @@ tests:
           - exp_labels: {target_site: home, address: 10.0.0.2, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
               summary: "home: its address 10.0.0.2 does not serve users, and another one does"
-              description: >-
-                DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it
-                from DNS, or repair the server behind it.
-              runbook_url: "http://exporter/runbooks/SiteAddressDown.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteAddressDown}
 
   - name: "SiteRequestsFail: fires after a minute above 5 %, by the observer that sees the fewest; at 5 %, missing,
@@ -157,12 +133,6 @@ tests:
           - exp_labels: {target_site: home, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
               summary: "home: at least 20% of the requests fail, and others are served"
-              description: >-
-                The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
-                limit that was reached.
-              runbook_url: "http://exporter/runbooks/SiteRequestsFail.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteRequestsFail}
 
   - name: "SiteSlow: fires after five minutes above the objective, if no observer gets answers sooner; missing, and a site
@@ -183,12 +153,6 @@ tests:
           - exp_labels: {target_site: home, severity: warning, priority: P2, component: site, site: home}
             exp_annotations:
               summary: "home: users wait 3s for a response"
-              description: >-
-                The site still serves the public name, but more slowly than the objective allows. site_check_phase_seconds
-                shows which phase takes the time.
-              runbook_url: "http://exporter/runbooks/SiteSlow.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 14m, alertname: SiteSlow}
 
   - name: "SiteVpnUnwatched: fires after five minutes for the observer whose file is old; b reads its own, c has none (missing)"
@@ -204,12 +168,6 @@ tests:
           - exp_labels: {job: site-probe, instance: x, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "x: the state of its VPN tunnels is no longer updated"
-              description: >-
-                The exporter reads the state from a file, which is outdated or unreadable. A tunnel without a check of its
-                own may be down unnoticed. Check sentinel-wireguard.timer on that host.
-              runbook_url: "http://exporter/runbooks/SiteVpnUnwatched.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 14m, alertname: SiteVpnUnwatched}
 
   - name: "SiteCheckUnknown: fires after an hour for a check that proves nothing; b is known to another observer, c fails, and
@@ -230,12 +188,6 @@ tests:
           - exp_labels: {target_site: home, check: app, reason: denied, severity: warning, priority: P2, component: site, site: home}
             exp_annotations:
               summary: "home: the result of check app is unknown (denied)"
-              description: >-
-                The response is inconclusive: the server rejects the exporter, does not report the state of a dependency,
-                or its name cannot be resolved. A failure of this check would raise no alert.
-              runbook_url: "http://exporter/runbooks/SiteCheckUnknown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 110m, alertname: SiteCheckUnknown}
 
   - name: "SiteAnchorDown: fires after an hour, if no observer hears the anchor; b answers another observer, c is missing"
@@ -252,10 +204,4 @@ tests:
           - exp_labels: {anchor: gateway, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "gateway: this reference address has not responded for an hour"
-              description: >-
-                The exporter uses reference addresses (anchors) to distinguish a site outage from a failure of its own
-                network. With one fewer, that distinction is less reliable. Configure an address that always responds.
-              runbook_url: "http://exporter/runbooks/SiteAnchorDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 100m, alertname: SiteAnchorDown}

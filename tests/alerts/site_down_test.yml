@@ -25,12 +25,6 @@ tests:
                          answers: "no"}
             exp_annotations:
               summary: "No site serves the public name: cloud home"
-              description: >-
-                Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the
-                sites failed together, check what they share: a deployment, a certificate, the database.
-              runbook_url: "http://exporter/runbooks/SitesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SitesDown}
 
   - name: "SitesDown: another observer sees one of them well, or has it missing"
@@ -57,12 +51,6 @@ tests:
                          answers: "no"}
             exp_annotations:
               summary: "No site serves the public name: cloud home"
-              description: >-
-                Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. If the
-                sites failed together, check what they share: a deployment, a certificate, the database.
-              runbook_url: "http://exporter/runbooks/SitesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SitesDown}
 
   - name: "SitesDown: sites that answer have longer: their database may fail over"
@@ -116,12 +104,6 @@ tests:
                          site: home, answers: "no"}
             exp_annotations:
               summary: "home: down for 25s, and users are sent there"
-              description: >-
-                Users were sent to this site when it stopped serving the public name. Another site is up: the DNS provider
-                should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-              runbook_url: "http://exporter/runbooks/SiteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteDown}
 
   - name: "SiteDown: of the sites that DNS names at once each is one to which users are sent"
@@ -195,12 +177,6 @@ tests:
                          site: home, answers: "no"}
             exp_annotations:
               summary: "home: down for 1m 0s, and users are sent there"
-              description: >-
-                Users were sent to this site when it stopped serving the public name. Another site is up: the DNS provider
-                should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-              runbook_url: "http://exporter/runbooks/SiteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: SiteDown}
 
   - name: "SiteDown: lasts though DNS leads elsewhere after two minutes, and SiteStandbyNotReady adds nothing;
@@ -234,9 +210,6 @@ tests:
                 The site still passes the DNS provider's check, so the provider will not fail over. Fail over manually.
                 Users were sent to this site when it stopped serving the public name. Another site is up: the DNS provider
                 should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-              runbook_url: "http://exporter/runbooks/SiteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - eval_time: 9m
         alertname: SiteDown
         exp_alerts:
@@ -244,12 +217,6 @@ tests:
                          answers: "yes"}
             exp_annotations:
               summary: "home: down for 8m 10s (answers with an HTTP status that is not expected), users are sent elsewhere"
-              description: >-
-                Users were sent to this site when it stopped serving the public name. Another site is up: the DNS provider
-                should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-              runbook_url: "http://exporter/runbooks/SiteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 9m, alertname: SiteStandbyNotReady}
       - {eval_time: 13m, alertname: SiteDown}
 
@@ -294,12 +261,6 @@ tests:
           - exp_labels: {target_site: home, severity: none, priority: none, component: site, site: home}
             exp_annotations:
               summary: "home: unreachable for 1m 45s, a failover is expected"
-              description: >-
-                Nothing on this site responds. Alertmanager holds back alerts on the write port and on servers in an
-                unknown state, because the failover may still complete in time. SiteDown reports the loss.
-              runbook_url: "http://exporter/runbooks/SiteFailoverAwaited.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 4m, alertname: SiteFailoverAwaited}
     promql_expr_test:
       - eval_time: 165s
@@ -345,9 +306,6 @@ tests:
               description: >-
                 Users are served again as soon as DNS sends them to the site that is up. If the sites failed together,
                 check what they share: a deployment, a certificate, the database.
-              runbook_url: "http://exporter/runbooks/SitesDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
 
   - name: "SiteDown: a lost site that answers again, and does not work, is the same alert"
     interval: 15s
@@ -403,12 +361,6 @@ tests:
           - exp_labels: {target_site: home, severity: none, priority: none, component: site, site: home, others: work}
             exp_annotations:
               summary: "home: nothing there has responded for 25s"
-              description: >-
-                Neither the checks of the site nor its database servers get a response. The alerts on the consequences are
-                held back. SiteDown or SitesDown reports the loss.
-              runbook_url: "http://exporter/runbooks/SiteLost.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteLost}
 
   - name: "SiteLost: both at once, also the standby; each cluster with a server there; one that answers with an error is
@@ -462,13 +414,6 @@ tests:
                          site: home}
             exp_annotations:
               summary: "home: the standby site is not ready for a failover"
-              description: >-
-                The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
-                unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
-                would not fail over.
-              runbook_url: "http://exporter/runbooks/SiteStandbyNotReady.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteStandbyNotReady}
     promql_expr_test:
       - eval_time: 300s
@@ -508,12 +453,6 @@ tests:
           - exp_labels: {target_site: home, severity: critical, priority: P0, component: site, site: home, answers: "no"}
             exp_annotations:
               summary: "home: down for 1m 0s, and the active site is unknown"
-              description: >-
-                Users were sent to this site when it stopped serving the public name. Another site is up: the DNS provider
-                should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-              runbook_url: "http://exporter/runbooks/SiteDown.md"
-              dashboard_url: "http://grafana/d/sentinel-ha-overview"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: SiteDown}
 
   - name: "SiteStandbyNotReady: cloud fails the provider's check; so does the active site, and a site in an environment without an

@@ -23,12 +23,6 @@ tests:
                          site: home}
             exp_annotations:
               summary: "home: does not serve users, but passes the check of the DNS provider"
-              description: >-
-                The provider will not remove this site from DNS, or will send users back to it too early. Fail over
-                manually if users are sent there, and let the provider check the URL that users need.
-              runbook_url: "http://exporter/runbooks/SiteProviderCheckMisleads.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteProviderCheckMisleads}
     promql_expr_test:
       - eval_time: 300s
@@ -54,12 +48,6 @@ tests:
               summary: >-
                 home: fails the DNS provider's check, and is still in DNS 35s after it should have
                 left
-              description: >-
-                According to its own settings, the provider should have failed over. Its health check is disabled, is
-                inverted, or checks something else. Fail over manually.
-              runbook_url: "http://exporter/runbooks/SiteFailoverOverdue.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteFailoverOverdue}
 
   - name: "SiteFailoverOverdue: not while no site works, nor before the provider can know that one does"
@@ -112,12 +100,6 @@ tests:
                          component: site, site: home}
             exp_annotations:
               summary: "a: still sends its clients to home"
-              description: >-
-                The record points to another site, and the resolver's cache should have expired. The resolver caches
-                responses for longer than their TTL, or has its own entry for the name.
-              runbook_url: "http://exporter/runbooks/SiteResolverStale.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteResolverStale}
     promql_expr_test:
       - eval_time: 330s
@@ -140,12 +122,6 @@ tests:
                          site: cloud}
             exp_annotations:
               summary: "cloud: became the active site without a visible reason"
-              description: >-
-                Within the last hour the public name moved to this site, although the previous site passed the DNS
-                provider's check. The record was changed manually, or the provider gets other results than the exporter.
-              runbook_url: "http://exporter/runbooks/SiteFailoverUnexpected.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 65m, alertname: SiteFailoverUnexpected}
 
   - name: "SiteRtoMissed: fires while an outage is open, for as long as all observers say so; one
@@ -173,13 +149,6 @@ tests:
             exp_annotations:
               summary: >-
                 all sites: some users were without the service for at least 5m 5s, longer than the objective
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective.
-                ha_last_outage_seconds of service site_path shows how long the clients of each resolver were affected. If
-                it is ongoing, follow SiteDown. This alert is for reporting.
-              runbook_url: "http://exporter/runbooks/SiteRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 15m, alertname: SiteRtoMissed}
 
   - name: "SiteRtoMissed: fires for an hour after it; the observer had nothing to tell before: missing"
@@ -198,11 +167,4 @@ tests:
             exp_annotations:
               summary: >-
                 all sites: some users were without the service for at least 6m 40s, longer than the objective
-              description: >-
-                An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective.
-                ha_last_outage_seconds of service site_path shows how long the clients of each resolver were affected. If
-                it is ongoing, follow SiteDown. This alert is for reporting.
-              runbook_url: "http://exporter/runbooks/SiteRtoMissed.md"
-              dashboard_url: "http://grafana/d/sentinel-failover"
-              status_url: "http://exporter/"
       - {eval_time: 65m, alertname: SiteRtoMissed}

@@ -24,13 +24,6 @@ tests:
                          home}
             exp_annotations:
               summary: "home: a certificate expires in 2h 0m 0s"
-              description: >-
-                A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal.
-                It may be on only one address or one server of a pool. On a standby site, renewal often fails because the
-                name does not point there.
-              runbook_url: "http://exporter/runbooks/SiteCertificateExpiring.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteCertificateExpiring}
     promql_expr_test:
       - eval_time: 300s
@@ -52,13 +45,6 @@ tests:
                          home}
             exp_annotations:
               summary: "home: a certificate has expired"
-              description: >-
-                A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal.
-                It may be on only one address or one server of a pool. On a standby site, renewal often fails because the
-                name does not point there.
-              runbook_url: "http://exporter/runbooks/SiteCertificateExpiring.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: SiteCertificateExpiring}
 
   - name: "SiteDependencyDown: a dependency; those that another observer sees, of a dead site, or
@@ -86,10 +72,6 @@ tests:
                          priority: P2, component: site, site: home}
             exp_annotations:
               summary: "home: backend fails, redis is down"
-              description: "A check, or a dependency that it reports, fails. site_check_failure_info shows the reason."
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteDependencyDown}
     promql_expr_test:
       - eval_time: 120s
@@ -114,10 +96,6 @@ tests:
                          component: site, site: home}
             exp_annotations:
               summary: "home: grafana fails"
-              description: "A check, or a dependency that it reports, fails. site_check_failure_info shows the reason."
-              runbook_url: "http://exporter/runbooks/SiteDependencyDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 10m, alertname: SiteDependencyDown}
     promql_expr_test:
       - eval_time: 120s
@@ -139,12 +117,6 @@ tests:
           - exp_labels: {peer: cloud, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "cloud: the VPN tunnel to this peer is down"
-              description: >-
-                No traffic passes through the tunnel. Replication and monitoring between the sites have stopped, and the
-                standby falls behind.
-              runbook_url: "http://exporter/runbooks/SiteVpnDown.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: SiteVpnDown}
     promql_expr_test:
       - eval_time: 120s
@@ -168,13 +140,6 @@ tests:
           - exp_labels: {target_site: none, site: none, severity: warning, priority: P2, component: site}
             exp_annotations:
               summary: "a certificate expires in 3d 0h 0m 0s; checks: mail, wiki"
-              description: >-
-                A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal.
-                It may be on only one address or one server of a pool. On a standby site, renewal often fails because the
-                name does not point there.
-              runbook_url: "http://exporter/runbooks/SiteCertificateExpiring.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
 
   - name: "SiteCheckFailsOften: a fires after two minutes and resolves; b boundary, c passes for another observer, d is on a site
       that is down, e fails always, and the provider's check and missing ones are quiet"
@@ -197,10 +162,4 @@ tests:
           - exp_labels: {target_site: home, check: a, site: home, severity: warning, priority: P2, component: site}
             exp_annotations:
               summary: "home: at least 25% of the attempts of a fail"
-              description: >-
-                The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may
-                have been reached. site_check_failures_total shows the reasons.
-              runbook_url: "http://exporter/runbooks/SiteCheckFailsOften.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health"
-              status_url: "http://exporter/"
       - {eval_time: 8m, alertname: SiteCheckFailsOften}

@@ -58,13 +58,6 @@ tests:
                          priority: P1, component: postgres}
             exp_annotations:
               summary: "p/a: no WAL archived for 6m 0s"
-              description: >-
-                Attempts to archive WAL fail or hang, and none has succeeded since. Restores
-                cannot go beyond that point, and pg_wal grows until the disk is full, which stops
-                the leader.
-              runbook_url: "http://exporter/runbooks/PostgresArchiverFailing.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 12m, alertname: PostgresArchiverFailing}
     promql_expr_test:
       - eval_time: 15m
@@ -128,13 +121,6 @@ tests:
                          severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: "p/m: slot a holds back 3GiB of WAL"
-              description: >-
-                The reader of this slot has stopped, or is too slow. pg_wal grows until the disk is
-                full, or until the slot reaches its limit and is dropped; its standby must then be
-                rebuilt.
-              runbook_url: "http://exporter/runbooks/PostgresSlotRetention.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 16m, alertname: PostgresSlotRetention}
 
   - name: "PostgresFailoverPaused: a fires after an hour, for two observers once; b resumed at 59 minutes
@@ -156,12 +142,6 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: "a: Patroni on site s has been paused for an hour"
-              description: >-
-                While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
-                maintenance. Confirm that the maintenance is over, then run `patronictl resume`.
-              runbook_url: "http://exporter/runbooks/PostgresFailoverPaused.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 66m, alertname: PostgresFailoverPaused}
 
   - name: "PostgresClockOffset: a (behind) fires after five minutes; b boundary, c two observers of which
@@ -191,13 +171,6 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: its clock is off by 750ms"
-              description: >-
-                Timestamps of this server are wrong, which breaks schedules, token lifetimes and
-                comparisons of logs. Check its time synchronisation. If all members are off, check
-                the exporter's.
-              runbook_url: "http://exporter/runbooks/PostgresClockOffset.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PostgresClockOffset}
 
   - name: "PostgresOldTransaction: a fires after five minutes; b an hour exactly (boundary), c two observers, of
@@ -227,13 +200,6 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: a transaction has been open for 1h 5m 1s"
-              description: >-
-                While it is open, VACUUM removes no row that has died since, tables bloat, and its
-                locks remain. Usually a session is idle in transaction, or a prepared transaction
-                was never committed. Find its owner before you end it.
-              runbook_url: "http://exporter/runbooks/PostgresOldTransaction.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PostgresOldTransaction}
 
   - name: "PostgresOldTransaction: a prepared one that is older than the open one, by two observers; one
@@ -294,22 +260,10 @@ tests:
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/a: 60% of the transaction IDs are used"
-              description: >-
-                VACUUM does not freeze old rows fast enough, or cannot. The server stops accepting writes just before
-                100%. Look for an old transaction or an abandoned replication slot, then vacuum the oldest tables.
-              runbook_url: "http://exporter/runbooks/PostgresWraparoundApproaching.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
           - exp_labels: {pg_cluster: p, target_site: s, site: s, member: b, kind: multixact, severity: warning,
                          priority: P2, component: postgres}
             exp_annotations:
               summary: "p/b: 70% of the multixact IDs are used"
-              description: >-
-                VACUUM does not freeze old rows fast enough, or cannot. The server stops accepting writes just before
-                100%. Look for an old transaction or an abandoned replication slot, then vacuum the oldest tables.
-              runbook_url: "http://exporter/runbooks/PostgresWraparoundApproaching.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 11m, alertname: PostgresWraparoundApproaching}
 
   - name: "PostgresPendingRestart: a fires after fifteen minutes, for two observers once; b restarted in
@@ -333,11 +287,4 @@ tests:
                          priority: P3, component: postgres}
             exp_annotations:
               summary: "p/a: a restart is pending"
-              description: >-
-                A changed setting takes effect only after a restart, so members may run with
-                different settings. Restart the standbys first, then switch over and restart the old
-                leader.
-              runbook_url: "http://exporter/runbooks/PostgresPendingRestart.md"
-              dashboard_url: "http://grafana/d/sentinel-component-health?var-scope=p"
-              status_url: "http://exporter/"
       - {eval_time: 21m, alertname: PostgresPendingRestart}

@@ -35,12 +35,6 @@ tests:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, severity: warning, priority: P2, component: postgres, site: all}
             exp_annotations:
               summary: "a: would no longer survive the loss of etcd 1 or m1"
-              description: >-
-                The service is up. But if one of these parts failed now, it would be down or need a manual failover. That
-                is new, or a successor differs from the active server. The status page shows the reason.
-              runbook_url: "http://exporter/runbooks/PostgresWeakened.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 36m, alertname: PostgresWeakened}
 
   - name: "PostgresWeakened: the successor of a has always had a breaking difference; b has an unknown one, and in c it
@@ -66,12 +60,6 @@ tests:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, severity: warning, priority: P2, component: postgres, site: all}
             exp_annotations:
               summary: "a: would no longer survive the loss of pg1"
-              description: >-
-                The service is up. But if one of these parts failed now, it would be down or need a manual failover. That
-                is new, or a successor differs from the active server. The status page shows the reason.
-              runbook_url: "http://exporter/runbooks/PostgresWeakened.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 16m, alertname: PostgresWeakened}
 
   - name: "RedisWeakened: a is weaker for five minutes, as two observers say; b another service, c missing details are quiet;
@@ -94,10 +82,4 @@ tests:
           - exp_labels: {service: redis, scope: a, master_name: a, severity: warning, priority: P2, component: redis, site: all}
             exp_annotations:
               summary: "a: would no longer survive the loss of home"
-              description: >-
-                The service is up. But if one of these parts failed now, it would be down or need a manual failover. That
-                is new, or a successor differs from the active server. The status page shows the reason.
-              runbook_url: "http://exporter/runbooks/RedisWeakened.md"
-              dashboard_url: "http://grafana/d/sentinel-failover?var-scope=a"
-              status_url: "http://exporter/"
       - {eval_time: 36m, alertname: RedisWeakened}
