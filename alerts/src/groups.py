@@ -10,8 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from rewrite import Rewriter
-from rule import (FOR_ALERTMANAGER, ON_NAMED_SITE, ON_SITE, P0, P1, SEVERITIES, Alert, Named, Rule, RuleFile, Threshold,
-                  record)
+from rule import FOR_ALERTMANAGER, P0, P1, SEVERITIES, Alert, Named, Rule, RuleFile, Threshold, record
 from settings import LINKS, Settings
 
 MOST_RULES = 20  # In one group. This is Mimir's default limit.
@@ -144,7 +143,7 @@ class Compiler:
             query = re.sub("'\0.*?\0'|\0.*?\0", "%q", query.replace("%", "%%"))
             return " ".join([f'printf "{query}"', *arguments, "| query"])
 
-        text = " ".join(text.split()).replace(ON_SITE, ON_NAMED_SITE)
+        text = " ".join(text.split())
         text = TEMPLATE_LABEL.sub(lambda found: found[1] + self.settings.renamed_labels.get(found[2], found[2]), text)
         return TEMPLATE_QUERY.sub(restricted, text)
 

@@ -2,8 +2,8 @@
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage,
                     name_conflict, no_exporter, nothing_shared, open_outage, reload_failed, rto_missed, weakened,
                     with_failed_machine, young_exporters)
-from rule import (FAILOVER, HEALTH, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words, record,
-                  threshold)
+from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
+                  record, threshold)
 
 FILE = RuleFile(
     "postgres-ha.yml", group="postgres-ha", interval="5s", prefix="postgres", component="postgres", services="postgres.*",
@@ -373,7 +373,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
         + member_causes("data_old"),
         description="""
-            What this standby on site {{ $labels.target_site }} has replayed is older than the objective allows.
+            What this standby""" + ON_SITE + """ has replayed is older than the objective allows.
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
@@ -439,7 +439,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
         expr="postgres:failover_candidates:fresh == 0",
-        summary="{{ $labels.pg_cluster }}: no standby on site {{ $labels.target_site }} can be promoted"
+        summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
         + cluster_causes("no_replica|not_running|nofailover|no_watchdog|patroni_silent|lower_limits|not_synchronous|"
                          "too_far_behind|unlisted"),
         description="""
@@ -461,7 +461,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site) postgres:failover_candidates:fresh == 0""",
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
-            missing on site {{ $labels.target_site }}""",
+            missing""" + ON_SITE,
         description="""
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one
             more. Find out which member is missing, and why it does not follow.""",
@@ -471,7 +471,7 @@ RULES: list[Rule] = [
         "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
         expr="postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1",
         summary="""
-            {{ $labels.pg_cluster }}: no member on site {{ $labels.target_site }} follows the leader, {{ $value }}
+            {{ $labels.pg_cluster }}: no member""" + ON_SITE + """ follows the leader, {{ $value }}
             expected""",
         description="""
             The leader on the other site is up, but no member on this site responds, follows it and shares its history.
@@ -574,7 +574,7 @@ RULES: list[Rule] = [
                 changes(postgres_ha_patroni_dcs_last_seen_timestamp_seconds[2m])) > 0
             )""",
         summary="""
-            {{ $labels.pg_cluster }}: etcd on site {{ $labels.target_site }} {{ if printf
+            {{ $labels.pg_cluster }}: etcd""" + ON_SITE + """ {{ if printf
             "postgres_ha_etcd_alarms{pg_cluster=%q,target_site=%q} > 0" $labels.pg_cluster $labels.target_site | query }}has
             raised an alarm, such as NOSPACE at its quota, and accepts no writes{{ else }}has no quorum{{ end }}"""
         + cluster_causes("etcd_silent|etcd_stuck|etcd_without_majority"),
@@ -595,7 +595,7 @@ RULES: list[Rule] = [
             ) > 0""",
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} etcd {{ if eq $value 1.0 }}member is{{ else }}members are{{ end
-            }} unhealthy on site {{ $labels.target_site }}""",
+            }} unhealthy""" + ON_SITE,
         description="""
             etcd still has a quorum, but fewer healthy members than configured. Of three, one more failure makes
             Patroni's leader step down. Bring the member back before you change anything else.""",
@@ -720,7 +720,7 @@ RULES: list[Rule] = [
     alert(
         "PostgresFailoverPaused", P2, for_="1h", site=TARGET_SITE,
         expr="max by (pg_cluster, target_site) (postgres_ha_patroni_paused) == 1",
-        summary="{{ $labels.pg_cluster }}: Patroni on site {{ $labels.target_site }} has been paused for an hour",
+        summary="{{ $labels.pg_cluster }}: Patroni" + ON_SITE + " has been paused for an hour",
         description="""
             While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
             maintenance. Confirm that the maintenance is over, then run `patronictl resume`.""",

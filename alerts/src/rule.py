@@ -13,8 +13,7 @@ SEVERITIES = {P0: "critical", P1: "critical", P2: "warning", P3: "info", FOR_ALE
 # The site of what is broken. Most alerts are on something that all sites share.
 TARGET_SITE = "{{ $labels.target_site }}"
 # A configuration without sites has one named "local", which texts leave out.
-ON_SITE = " on site {{ $labels.target_site }}"
-ON_NAMED_SITE = f'{{{{ if ne $labels.target_site "local" }}}}{ON_SITE}{{{{ end }}}}'
+ON_SITE = '{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}'
 # The dashboards that an alert can open.
 FAILOVER, OVERVIEW, HEALTH = "sentinel-failover", "sentinel-ha-overview", "sentinel-component-health"
 
