@@ -450,6 +450,16 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The WAL archive, with the labels of a place.
+      - record: backup:wal_archive_state
+        expr: >-
+          max by (namespace, env, environment, team, backup, place, target_site, state) (
+            label_replace(
+              label_replace(backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""),
+              "target_site", "all", "", ""
+            )
+          )
+
       - alert: BackupPlaceUnreadable
         expr: >-
           max by (namespace, env, environment, team, backup, place, target_site) (
@@ -458,10 +468,7 @@ groups:
               label_replace(backup_pgbackrest_state{state="ok"}, "place", "pgBackRest", "", ""),
               "target_site", "all", "", ""
             )
-            or label_replace(
-              label_replace(backup_wal_state{state="ok"}, "place", "the WAL archive", "", ""),
-              "target_site", "all", "", ""
-            )
+            or backup:wal_archive_state{state="ok"}
           ) == 0
         for: 15m
         keep_firing_for: 2m
@@ -472,19 +479,19 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.backup }}: {{ if and (eq $labels.place "the WAL archive") (printf
-            "backup_wal_state{backup=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.backup
-            $labels.namespace $labels.env $labels.environment $labels.team | query) }}the WAL archive is empty or does not
-            exist{{ else }}cannot read {{$labels.place}}{{ range printf "max by (state)
+            {{ $labels.backup }}: {{ if printf
+            "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
+            $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}the WAL
+            archive is empty or does not exist{{ else }}cannot read {{$labels.place}}{{ range printf "max by (state)
             (backup_place_state{backup=%q,place=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1" $labels.backup
             $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{
             end }}{{ end }}
           description: >-
-            {{ if and (eq $labels.place "the WAL archive") (printf
-            "backup_wal_state{backup=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.backup
-            $labels.namespace $labels.env $labels.environment $labels.team | query) }}No recovery can go beyond a base
-            backup. The primary does not archive, or writes to another place than the exporter reads. Check
-            pg_stat_archiver.{{ else }}It is unknown which backups exist there. They may be intact.{{ end }}
+            {{ if printf
+            "backup:wal_archive_state{backup=%q,place=%q,state='not_found',namespace=%q,env=%q,environment=%q,team=%q} == 1"
+            $labels.backup $labels.place $labels.namespace $labels.env $labels.environment $labels.team | query }}No recovery
+            can go beyond a base backup. The primary does not archive, or writes to another place than the exporter reads.
+            Check pg_stat_archiver.{{ else }}It is unknown which backups exist there. They may be intact.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupPlaceUnreadable.md{{ end }}
           dashboard_url: >-

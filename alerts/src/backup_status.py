@@ -11,8 +11,8 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "backup_retention_objective_seconds or backup_drill_age_objective_seconds"
-IF_ARCHIVE_IS_EMPTY = """{{ if and (eq $labels.place "the WAL archive") (printf
-    "backup_wal_state{backup='%s',state='not_found'} == 1" $labels.backup | query) }}"""
+IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',place='%s',state='not_found'} == 1"
+    $labels.backup $labels.place | query }}"""
 
 RULES: list[Rule] = [
     threshold("backup:wal_wait_seconds", 900, "How long completed WAL segments may wait for the archive."),
@@ -150,14 +150,19 @@ RULES: list[Rule] = [
             were broken.""",
         dashboard=HEALTH),
 
+    record(
+        "backup:wal_archive_state",
+        why="The WAL archive, with the labels of a place.",
+        expr="""
+            max by (backup, place, target_site, state) (label_replace(label_replace(
+              backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""), "target_site", "all", "", ""))"""),
     alert(
         "BackupPlaceUnreadable", P2, for_="15m", site=TARGET_SITE,
         expr="""
             max by (backup, place, target_site) (backup_place_state{state="ok"}
             or label_replace(label_replace(backup_pgbackrest_state{state="ok"},
               "place", "pgBackRest", "", ""), "target_site", "all", "", "")
-            or label_replace(label_replace(backup_wal_state{state="ok"},
-              "place", "the WAL archive", "", ""), "target_site", "all", "", "")) == 0""",
+            or backup:wal_archive_state{state="ok"}) == 0""",
         summary="""
             {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
             }}cannot read {{$labels.place}}{{ range printf "max

@@ -827,6 +827,8 @@
 - {rule: BackupPlaceUnreadable, name: although another one reads it, old: max by (backup, place, target_site), new: min by (backup, place, target_site)}
 - {rule: BackupPlaceUnreadable, name: the states that it is not in, old: "'})==1\"", new: "'})==0\""}
 - {rule: BackupPlaceUnreadable, name: places alone, old: "or label_replace(label_replace(backup_pgbackrest", new: "unless label_replace(label_replace(backup_pgbackrest"}
+- {rule: BackupPlaceUnreadable, name: every place is the empty archive, old: "place='%s',state=", new: "place!='%s',state="}
+- {rule: "backup:wal_archive_state", alert: BackupPlaceUnreadable, name: never empty, old: "ok|not_found", new: ok}
 - {rule: BackupPlaceUnreadable, name: for too short, old: "for: 15m", new: "for: 14m"}
 - {rule: BackupDiskRoom, name: boundary, old: "< on", new: "<= on"}
 - {rule: BackupDiskRoom, name: the smallest that an observer expects, old: max by (backup) (backup_next, new: min by (backup) (backup_next}
