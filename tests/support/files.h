@@ -35,7 +35,7 @@ inline std::string ReadText(const std::string& path) {
   return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
-// A file of the tree, as a recording: "tests/exporters/pihole/fixtures/v6/auth.json". Without it the test fails.
+// A file of the tree, as a recording: "tests/exporters/pihole/fixtures/v6/nopw_auth.json". Without it the test fails.
 inline std::string SourceText(const std::string& path) {
   std::string text = ReadText(std::string(SOURCE_DIR "/") + path);
   EXPECT_FALSE(text.empty()) << path;
