@@ -3,13 +3,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
-#include <iterator>
 #include <string>
 #include <string_view>
 
 #include "tests/fuzz/replay.h"
+#include "tests/support/files.h"
 
 namespace {
 
@@ -18,8 +17,8 @@ int ReplayFolder(const FuzzTarget& target, const std::filesystem::path& folder) 
   std::error_code missing;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder, missing)) {
     if (!entry.is_regular_file()) continue;
-    std::ifstream file(entry.path(), std::ios::binary);
-    std::string text(std::istreambuf_iterator<char>(file), {});
+    std::string text = ReadText(entry.path());
+    if (entry.path().extension() == ".gz") text = Gunzip(text);  // Long recordings are stored compressed.
     target.run(reinterpret_cast<const uint8_t*>(text.data()), text.size());
     ++inputs;
   }
