@@ -2,9 +2,9 @@
 // Answers of real servers, from tests/exporters/redis-sentinel/fixtures:
 //   FLAVOR.resp           master's INFO; MASTERS, REPLICAS, SENTINELS, CKQUORUM of one Sentinel
 //   FLAVOR.replica.info   FLAVOR.sentinel.info
-//   failover.jsonl        moments of a failover after kill -9 of 10.88.0.11, which came back
-//   *.jsonl               other moments; {"at": seconds, "from": "ip:port", "command", "raw": RESP}
-#include <fstream>
+//   failover.jsonl.gz     moments of a failover after kill -9 of 10.88.0.11, which came back
+//   *.jsonl.gz            other moments; {"at": seconds, "from": "ip:port", "command", "raw": RESP}
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -17,6 +17,10 @@
 
 inline std::string RecordedFile(const std::string& name) {
   return SourceText("tests/exporters/redis-sentinel/fixtures/" + name);
+}
+
+inline std::string RecordedMoments(const std::string& name) {
+  return CompressedSourceText("tests/exporters/redis-sentinel/fixtures/" + name);
 }
 
 // As RedisConnection::Run hands them out.
@@ -40,7 +44,7 @@ inline absl::StatusOr<Reply> OneReply(const std::string& bytes) {
 // What `from` ("13:26379", the end of its address) answered to `command` at `at`.
 inline absl::StatusOr<Reply> RecordedAt(const std::string& file, double at, const std::string& from,
                                         const std::string& command) {
-  std::ifstream lines(SOURCE_DIR "/tests/exporters/redis-sentinel/fixtures/" + file);
+  std::istringstream lines(RecordedMoments(file));
   for (std::string line; std::getline(lines, line);) {
     auto moment = Json::Parse(line);
     if (!moment.ok() || moment->view()["at"].Number() != at) continue;

@@ -254,7 +254,7 @@ TEST(UnknownWords, NeverMakeAFailoverPossible) {
   std::map<std::string, Responses> moments;
   const Responses usual = Recorded("redis7.0");
   for (std::string file : {"failover.jsonl", "blocked.jsonl"}) {
-    std::istringstream lines(RecordedFile(file));
+    std::istringstream lines(RecordedMoments(file));
     for (std::string line; std::getline(lines, line);) {
       auto json = Json::Parse(line);
       ASSERT_TRUE(json.ok());
