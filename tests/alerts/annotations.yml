@@ -1,5 +1,6 @@
-# What the tests expect of an alert unless they state it themselves: its dashboard, in which {NAME} is the label NAME,
-# and its description. A description that always quotes a value is stated by the tests. rules.py adds the other links.
+# The dashboard and the description that the tests expect of each alert. {NAME} in a dashboard is the label NAME.
+# test_rules adds them, and the other links, to the files *_test.yml before promtool runs them. A test states such an
+# annotation only if it differs, as a description that quotes a cause does. One that always differs is left out here.
 
 # ---- alerts/backup-status.yml
 BackupCopiesLate:
