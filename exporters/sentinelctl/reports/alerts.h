@@ -26,6 +26,9 @@ struct Alert {
 // Returns the cluster, site or other thing that an alert or a series concerns, or "" if it names none.
 std::string SubjectIn(const Labels& labels);
 
+// Exporters report such a site if the configuration has none, or a check belongs to none.
+inline bool IsUnnamedSite(const std::string& site) { return site == "local" || site == "none"; }
+
 // Returns the suite's alerts that began to fire between `from` and `to`. Their ends are followed up to `now`.
 // `matchers` select among the ALERTS series.
 absl::StatusOr<std::vector<Alert>> AlertsBetween(const Prometheus& prometheus, double from, double to, double now,
@@ -39,6 +42,9 @@ void MergeDuplicateAlerts(std::vector<Alert>& alerts);
 
 // Runs a query at the time when the alert began to fire.
 using QueryAt = std::function<std::vector<Series>(const std::string&)>;
+
+// Returns a text for each series that explains the alert, such as a cause.
+std::vector<std::string> FindingsOf(const Alert& alert, std::string_view summary, const QueryAt& query);
 
 // Words an alert, given the template of its rule's summary and its value. Returns "" if that yields no text.
 std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query);

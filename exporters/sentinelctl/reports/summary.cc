@@ -1,20 +1,13 @@
 // Words an alert for a report. Prometheus does not store the text of a notification, so the report takes the plain
 // beginning of the rule's summary, and adds the alert's labels and the series that explain it.
 #include <algorithm>
-#include <cmath>
-#include <set>
-
-#include "absl/strings/str_format.h"
 
 #include "common/text/strings.h"
-#include "common/verdict/words.h"
-#include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/reports/alerts.h"
+#include "exporters/sentinelctl/reports/placeholders.h"
 
 namespace sentinelctl {
 namespace {
-
-constexpr std::size_t kMaxFindings = 20;
 
 enum class ValueSign { kAny, kNegative, kZero, kPositive };
 
@@ -106,71 +99,9 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"SitesDown", "No site serves the public name"},
     {"Weakened", "would no longer survive a single failure"}};
 
-// Series that explain an alert, with a text for each sample. They are read if the rule's summary names their metric.
-constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
-    {"ha_cause_info{}", "{{$labels.is}}"},
-    {"backup_last_run_exit_code{} > 0", "exit status {{$value}}"},
-    {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}"},
-    {"backup_place_state{} == 1", "{{$labels.state}}"},
-    {"global:working_leader:fresh{}", "{{$labels.holder}} accepts writes"},
-    {"pihole:not_resolving{}", "does not resolve names"},
-    {"pihole:route_down{}", "no name resolves at {{$labels.route}}, which clients use"},
-    {"pihole_api_state{} == 1", "{{$labels.state}}"},
-    {"pihole_state{} == 1", "{{$labels.state}}"},
-    {"postgres:loss_if_promoted_seconds{}", "promoting {{$labels.member}} loses about {{$value | humanizeDuration}}"},
-    {"postgres:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
-    {"postgres:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
-    {"postgres_ha_etcd_alarms{} > 0", "etcd has raised an alarm"},
-    {"postgres_ha_lock_blocker_pid{} > 0",
-     "pid {{$value}} of {{$labels.application}}, {{$labels.state}}, holds a lock"},
-    {"redis:failover_blocked:fresh{}", "{{$labels.reason}}"},
-    {"redis:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
-    {"redis:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
-    {"site:active:fresh{}", "users are sent there"},
-    {"site:paging_check_unknown{}", "{{$labels.check}}: {{$labels.is}}"},
-    {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}"},
-    {"site_check_cause_info{}", "{{$labels.check}}: {{$labels.is}}"}};
-
 // The labels that narrow down an alert's subject, or select among the sentences of its summary.
 constexpr const char* kDetailLabels[] = {"member",    "node", "sentinel", "target_site", "dependency", "path",
                                          "reference", "kind", "reason",   "from",        "to"};
-
-std::string ValueText(double value, std::string_view action) {
-  if (action.ends_with("humanizeDuration")) return RoundedInWords(value);
-  if (action.ends_with("humanizePercentage")) return absl::StrFormat("%.4g%%", 100 * value);
-  if (action.ends_with("humanize1024")) {
-    std::string size = BytesInWords(value);
-    size.pop_back();  // The summary supplies the "B".
-    return size;
-  }
-  return value == std::round(value) ? absl::StrFormat("%.15g", value) : absl::StrFormat("%.4g", value);
-}
-
-// Replaces {{$labels.NAME}} and {{$value}}, and ends at any other action. Adds the labels that it used to `shown`.
-std::string Filled(std::string_view form, const Labels& labels, std::optional<double> value, LabelNames& shown) {
-  constexpr std::string_view kLabel = "$labels.";
-  std::string text;
-  while (true) {
-    const std::size_t begin = form.find("{{");
-    const std::size_t end = form.find("}}", begin);
-    text += form.substr(0, begin);
-    if (end == form.npos) return text;
-    const std::string_view action = Trim(form.substr(begin + 2, end - begin - 2), " -");
-    form.remove_prefix(end + 2);
-    if (action.starts_with(kLabel)) {
-      const std::string name(action.substr(kLabel.size(), action.find_first_of(" |") - kLabel.size()));
-      text += LabelOf(labels, name);
-      shown.insert(name);
-    } else if (action.starts_with("$value")) {
-      text += value ? ValueText(*value, action) : "...";
-    } else {
-      return text;
-    }
-  }
-}
-
-// Exporters report this site if the configuration has none, or a check belongs to none.
-bool IsUnnamedSite(const std::string& site) { return site == "local" || site == "none"; }
 
 bool Fits(const PlainSummary& row, const Alert& alert, std::optional<double> value) {
   ValueSign sign = ValueSign::kAny;
@@ -180,68 +111,24 @@ bool Fits(const PlainSummary& row, const Alert& alert, std::optional<double> val
          (row.kind.empty() || row.kind == LabelOf(alert.labels, "kind"));
 }
 
-// Whether the summary has only labels and a value that is no duration. An operator's own wording usually does.
-bool CanBeQuoted(std::string_view summary) {
-  for (std::size_t at = summary.find("{{"); at != summary.npos; at = summary.find("{{", at + 2)) {
-    const std::string_view action = Trim(summary.substr(at + 2), " -");
-    if (!action.starts_with("$labels.") && !action.starts_with("$value")) return false;
-  }
-  return !summary.empty() && summary.find("humanizeDuration") == summary.npos;
-}
-
 std::string Headline(const Alert& alert, std::string_view summary, std::optional<double> value) {
   const auto applies = [&](const PlainSummary& row) { return Fits(row, alert, value); };
   const auto plain = std::find_if(std::begin(kPlainSummaries), std::end(kPlainSummaries), applies);
-  LabelNames shown;
-  std::string text;
-  if (plain == std::end(kPlainSummaries) || CanBeQuoted(summary)) {
-    text = Trim(Filled(summary, alert.labels, value, shown));
-  } else {
-    const bool has_subject = !alert.subject.empty() && !IsUnnamedSite(alert.subject);
-    text = (has_subject ? alert.subject + ": " : "") + Filled(plain->text, alert.labels, value, shown);
+  FilledText filled = FillPlaceholders(summary, alert.labels, value);
+  const bool can_be_quoted = filled.is_whole && !summary.empty() && summary.find("humanizeDuration") == summary.npos;
+  if (plain != std::end(kPlainSummaries) && !can_be_quoted) {
+    filled = FillPlaceholders(plain->text, alert.labels, value);
+    if (!alert.subject.empty() && !IsUnnamedSite(alert.subject)) filled.text = alert.subject + ": " + filled.text;
   }
+  const std::string text(Trim(filled.text));
   if (text.empty()) return "";
   std::vector<std::string> details;
   for (const char* name : kDetailLabels) {
     const std::string detail = LabelOf(alert.labels, name);
-    const bool is_new = !shown.contains(name) && detail != alert.subject;
+    const bool is_new = !filled.labels.contains(name) && detail != alert.subject;
     if (is_new && !detail.empty() && !IsUnnamedSite(detail)) details.push_back(name + ("=" + detail));
   }
   return details.empty() ? text : text + " (" + Join(details, ", ") + ")";
-}
-
-// The series has the alert's subject, and agrees with it in the other labels, such as those of the environment.
-bool Explains(const Series& series, const Alert& alert) {
-  const std::string service = series.Label("service");
-  const bool same_service = service.empty() || service == LabelOf(alert.labels, "service") ||
-                            service.starts_with(LabelOf(alert.labels, "component"));
-  const std::string subject = SubjectIn(series.labels);
-  const bool same_subject = alert.subject.empty() || IsUnnamedSite(alert.subject) || subject == alert.subject ||
-                            series.Label("who") == alert.subject;
-  const auto agrees = [&](const auto& label) {
-    const auto& [name, value] = label;
-    const bool has_other_meaning = name == "__name__" || name == "site" || name == "service" || name == "scope";
-    return has_other_meaning || !alert.labels.contains(name) || alert.labels.at(name) == value;
-  };
-  return same_service && same_subject && std::all_of(series.labels.begin(), series.labels.end(), agrees);
-}
-
-std::vector<std::string> Findings(const Alert& alert, std::string_view summary, const QueryAt& query) {
-  std::vector<std::string> findings;
-  for (const auto& [selector, form] : kFindings) {
-    if (summary.find(selector.substr(0, selector.find('{'))) == summary.npos) continue;
-    std::set<std::string> texts;  // Several exporters report the same.
-    for (const Series& series : query(std::string(selector))) {
-      if (!Explains(series, alert)) continue;
-      const std::string about = series.Label("who").empty() ? SubjectIn(series.labels) : series.Label("who");
-      const bool is_named = !about.empty() && about != alert.subject;
-      LabelNames shown;
-      texts.insert((is_named ? about + ": " : "") + Filled(form, series.labels, series.last(), shown));
-    }
-    findings.insert(findings.end(), texts.begin(), texts.end());
-  }
-  findings.resize(std::min(findings.size(), kMaxFindings));
-  return findings;
 }
 
 }  // namespace
@@ -249,7 +136,7 @@ std::vector<std::string> Findings(const Alert& alert, std::string_view summary, 
 std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query) {
   const std::string headline = Headline(alert, summary, value);
   if (headline.empty()) return "";
-  const std::vector<std::string> findings = Findings(alert, summary, query);
+  const std::vector<std::string> findings = FindingsOf(alert, summary, query);
   return findings.empty() ? headline : headline + "; at that time: " + Join(findings, "; ");
 }
 
