@@ -10,30 +10,78 @@ namespace {
 
 constexpr std::size_t kMaxFindings = 20;
 
-// Series that explain an alert, with a text for each sample. They are read if the rule's summary names their metric.
-constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
-    {"ha_cause_info{}", "{{$labels.is}}"},
-    {"backup_last_run_exit_code{} > 0", "exit status {{$value}}"},
-    {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}"},
-    {"backup_place_state{} == 1", "{{$labels.state}}"},
-    {"global:working_leader:fresh{}", "{{$labels.holder}} accepts writes"},
-    {"pihole:not_resolving{}", "does not resolve names"},
-    {"pihole:route_down{}", "no name resolves at {{$labels.route}}, which clients use"},
-    {"pihole_api_state{} == 1", "{{$labels.state}}"},
-    {"pihole_state{} == 1", "{{$labels.state}}"},
-    {"postgres:loss_if_promoted_seconds{}", "promoting {{$labels.member}} loses about {{$value | humanizeDuration}}"},
-    {"postgres:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
-    {"postgres:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
-    {"postgres_ha_etcd_alarms{} > 0", "etcd has raised an alarm"},
+struct Finding {
+  std::string_view query;
+  std::string_view text;              // For each sample.
+  std::set<std::string_view> alerts;  // Those that it explains.
+};
+
+const Finding kFindings[] = {
+    {"ha_cause_info{}",
+     "{{$labels.is}}",
+     {"PiholeApiDead",
+      "PiholeBlockingUnknown",
+      "PiholeDegraded",
+      "PiholeDown",
+      "PiholeFilteringBroken",
+      "PiholeNobodyLooking",
+      "PiholeUpstreamDead",
+      "PostgresClientsBlocked",
+      "PostgresConnectionsNearLimit",
+      "PostgresDcsWithoutQuorum",
+      "PostgresDetailsHidden",
+      "PostgresHungPostmaster",
+      "PostgresNoFailoverCandidate",
+      "PostgresNoLeader",
+      "PostgresNobodyLooking",
+      "PostgresPromoteByHand",
+      "PostgresReplicationLag",
+      "PostgresSplitBrain",
+      "PostgresWraparoundApproaching",
+      "PostgresWriteRouteDown",
+      "RedisFailoverNotPossible",
+      "RedisNoMaster",
+      "RedisSentinelsDisagree",
+      "SiteAddressDown",
+      "SiteClientsNotServed",
+      "SiteDown",
+      "SiteNobodyLooking",
+      "SiteRequestsFail",
+      "SiteResolverDown",
+      "SiteStandbyNotReady",
+      "SiteUnreachable",
+      "SitesDown"}},
+    {"backup_last_run_exit_code{} > 0", "exit status {{$value}}", {"BackupFailed"}},
+    {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}", {"BackupFailed"}},
+    {"backup_place_state{} == 1", "{{$labels.state}}", {"BackupPlaceUnreadable"}},
+    {"global:working_leader:fresh{}", "{{$labels.holder}} accepts writes", {"SitesDisagreeOnLeader"}},
+    {"pihole:not_resolving{}", "does not resolve names", {"PiholesDown"}},
+    {"pihole:route_down{}", "no name resolves at {{$labels.route}}, which clients use", {"PiholesDown"}},
+    {"pihole_api_state{} == 1", "{{$labels.state}}", {"PiholeApiDenied"}},
+    {"pihole_state{} == 1", "{{$labels.state}}", {"PiholeDown"}},
+    {"postgres:loss_if_promoted_seconds{}",
+     "promoting {{$labels.member}} loses about {{$value | humanizeDuration}}",
+     {"PostgresPromoteByHand"}},
+    {"postgres:lost_seconds:missed{}",
+     "{{$value | humanizeDuration}} of writes, more than the objective allows",
+     {"PostgresDataLost"}},
+    {"postgres:new_weakness:fresh{}", "it depends on {{$labels.gone}}", {"PostgresWeakened"}},
+    {"postgres_ha_etcd_alarms{} > 0", "etcd has raised an alarm", {"PostgresDcsWithoutQuorum"}},
     {"postgres_ha_lock_blocker_pid{} > 0",
-     "pid {{$value}} of {{$labels.application}}, {{$labels.state}}, holds a lock"},
-    {"redis:failover_blocked:fresh{}", "{{$labels.reason}}"},
-    {"redis:lost_seconds:missed{}", "{{$value | humanizeDuration}} of writes, more than the objective allows"},
-    {"redis:new_weakness:fresh{}", "it depends on {{$labels.gone}}"},
-    {"site:active:fresh{}", "users are sent there"},
-    {"site:paging_check_unknown{}", "{{$labels.check}}: {{$labels.is}}"},
-    {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}"},
-    {"site_check_cause_info{}", "{{$labels.check}}: {{$labels.is}}"}};
+     "pid {{$value}} of {{$labels.application}}, {{$labels.state}}, holds a lock",
+     {"PostgresClientsBlocked", "PostgresNoLeader", "PostgresOldTransaction"}},
+    {"redis:failover_blocked:fresh{}", "{{$labels.reason}}", {"RedisFailoverNotPossible"}},
+    {"redis:lost_seconds:missed{}",
+     "{{$value | humanizeDuration}} of writes, more than the objective allows",
+     {"RedisWritesLost"}},
+    {"redis:new_weakness:fresh{}", "it depends on {{$labels.gone}}", {"RedisWeakened"}},
+    {"site:active:fresh{}", "users are sent there", {"SiteDown"}},
+    {"site:paging_check_unknown{}", "{{$labels.check}}: {{$labels.is}}", {"SiteNobodyLooking"}},
+    {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}", {"SiteCertificateExpiring"}},
+    {"site_check_cause_info{}",
+     "{{$labels.check}}: {{$labels.is}}",
+     {"SiteCheckDown", "SiteCheckUnknown", "SiteDependencyDown", "SiteFailoverOverdue", "SiteStandbyNotReady"}},
+};
 
 // The series has the alert's subject, and agrees with it in the other labels, such as those of the environment.
 bool Explains(const Series& series, const Alert& alert) {
@@ -53,16 +101,16 @@ bool Explains(const Series& series, const Alert& alert) {
 
 }  // namespace
 
-std::vector<std::string> FindingsOf(const Alert& alert, std::string_view summary, const QueryAt& query) {
+std::vector<std::string> FindingsOf(const Alert& alert, const QueryAt& query) {
   std::vector<std::string> findings;
-  for (const auto& [selector, form] : kFindings) {
-    if (summary.find(selector.substr(0, selector.find('{'))) == summary.npos) continue;
+  for (const Finding& finding : kFindings) {
+    if (!finding.alerts.contains(alert.name)) continue;
     std::set<std::string> texts;  // Several exporters report the same.
-    for (const Series& series : query(std::string(selector))) {
+    for (const Series& series : query(std::string(finding.query))) {
       if (!Explains(series, alert)) continue;
       const std::string about = series.Label("who").empty() ? SubjectIn(series.labels) : series.Label("who");
       const bool is_named = !about.empty() && about != alert.subject;
-      texts.insert((is_named ? about + ": " : "") + FillPlaceholders(form, series.labels, series.last()).text);
+      texts.insert((is_named ? about + ": " : "") + FillPlaceholders(finding.text, series.labels, series.last()).text);
     }
     findings.insert(findings.end(), texts.begin(), texts.end());
   }

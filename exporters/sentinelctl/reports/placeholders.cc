@@ -39,6 +39,7 @@ FilledText FillPlaceholders(std::string_view form, const Labels& labels, std::op
       filled.labels.insert(name);
     } else if (action.starts_with("$value")) {
       filled.text += value ? ValueText(*value, action) : "...";
+      filled.has_value = true;
     } else {
       filled.is_whole = false;
       return filled;

@@ -10,6 +10,7 @@ namespace sentinelctl {
 struct FilledText {
   std::string text;
   LabelNames labels = {};  // Those that the text shows.
+  bool has_value = false;  // Whether the text shows the value.
   bool is_whole = true;    // False if the template continues with another action.
 };
 

@@ -1,6 +1,7 @@
 // Words an alert for a report. Prometheus does not store the text of a notification, so the report takes the plain
 // beginning of the rule's summary, and adds the alert's labels and the series that explain it.
 #include <algorithm>
+#include <span>
 
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/reports/alerts.h"
@@ -18,27 +19,41 @@ struct PlainSummary {
   std::string_view kind = {};  // The alert's label of that name. Empty for any.
 };
 
-// For the summaries that have no plain beginning, or that say how long the fault had lasted when the alert began, which
-// misleads in a later report. The first row that fits an alert applies.
+// The value of these alerts is how long the fault had lasted when the alert began, which misleads in a later report.
+constexpr PlainSummary kSummariesWithoutAge[] = {
+    {"BackupDrillOverdue", "a successful drill is overdue"},
+    {"BackupMissed", "the backup is overdue"},
+    {"BackupNeverSucceeded", "no valid backup yet, the first is overdue"},
+    {"NobodyLooking", "the state of the service is unknown"},
+    {"PiholeBlockingOff", "blocking is off"},
+    {"PiholeConfigDrift", "its {{$labels.settings}} differed from another Pi-hole's"},
+    {"PostgresArchiverFailing", "no WAL is archived"},
+    {"PostgresClientsBlocked", "clients wait or fail"},
+    {"PostgresNoLeader", "no writable member"},
+    {"PostgresOldTransaction", "a transaction is open for too long"},
+    {"PostgresReadRouteDown", "the read port does not lead to a standby"},
+    {"PostgresSplitBrain", "two members accepted writes at the same time"},
+    {"PostgresWriteRouteDown", "clients cannot reach the leader"},
+    {"PostgresWriteRouteReadOnly", "the write port leads to a read-only member"},
+    {"RedisCanaryFailing", "the master looks healthy, but test writes fail"},
+    {"RedisNoMaster", "no writable master, or new clients fail"},
+    {"RedisSplitBrain", "two masters accepted writes at the same time"},
+    {"RedisWriteRouteDown", "clients cannot reach the master"},
+    {"SiteDown", "the site is down"},
+    {"SiteMetricsStale", "{{$labels.site}}: no metrics arrive"}};
+
+// For the summaries that have no plain beginning. The first row that fits an alert applies.
 constexpr PlainSummary kPlainSummaries[] = {
     {"BackupCopiesLate", "backups missing or different in {{$labels.place}}: {{$value}}"},
     {"BackupDrillObjective", "the last drill did not measure its RTO or RPO", ValueSign::kZero},
     {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, with {{$value | humanizeDuration}}",
      ValueSign::kPositive},
     {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them"},
-    {"BackupDrillOverdue", "a successful drill is overdue"},
-    {"BackupMissed", "the backup is overdue"},
-    {"BackupNeverSucceeded", "no valid backup yet, the first is overdue"},
     {"BackupPlaceUnreadable", "cannot read {{$labels.place}}"},
     {"BackupWalGap", "segments missing from the WAL archive: {{$value}}"},
-    {"NobodyLooking", "the state of the service is unknown"},
     {"PiholeApiDead", "DNS is up, but its API fails"},
-    {"PiholeBlockingOff", "blocking is off"},
-    {"PiholeConfigDrift", "its {{$labels.settings}} differed from another Pi-hole's"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
     {"PiholesDown", "Pi-holes do not resolve names"},
-    {"PostgresArchiverFailing", "no WAL is archived"},
-    {"PostgresClientsBlocked", "clients wait or fail"},
     {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
     {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
     {"PostgresDetailsHidden", "a member responds, but the exporter cannot open a new session", ValueSign::kZero},
@@ -48,33 +63,23 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PostgresFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
     {"PostgresFailoverPaused", "Patroni is paused"},
     {"PostgresNoFailoverCandidate", "no standby can be promoted"},
-    {"PostgresNoLeader", "no writable member"},
-    {"PostgresOldTransaction", "a transaction is open for too long"},
-    {"PostgresReadRouteDown", "the read port does not lead to a standby"},
     {"PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader"},
     {"PostgresSlotRetention", "slot {{$labels.slot}} is lost", ValueSign::kZero},
     {"PostgresSlotRetention", "slot {{$labels.slot}} holds back {{$value | humanize1024}}B of WAL",
      ValueSign::kPositive},
     {"PostgresSlotRetention", "slot {{$labels.slot}} holds back WAL, or is lost"},
-    {"PostgresSplitBrain", "two members accepted writes at the same time"},
     {"PostgresStandbyMissing", "missing members: {{$value}}"},
     {"PostgresTargetSilent", "{{$labels.target}}: no exporter can check {{$labels.collector}}"},
     {"PostgresTimelineWentBack", "an older timeline became the leader again"},
-    {"PostgresWriteRouteDown", "clients cannot reach the leader"},
-    {"PostgresWriteRouteReadOnly", "the write port leads to a read-only member"},
-    {"RedisCanaryFailing", "the master looks healthy, but test writes fail"},
     {"RedisClientsNearLimit", "{{$value | humanizePercentage}} of the allowed clients are connected"},
     {"RedisFailover", "{{$labels.node}} restarted {{$value}} times within an hour", ValueSign::kAny, "restart"},
     {"RedisFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
     {"RedisFailoverAborted", "the Sentinels aborted a failover"},
     {"RedisFailoverNotPossible", "the Sentinels cannot fail over"},
     {"RedisGhostSentinel", "Sentinels that are gone, but still listed: {{$value}}"},
-    {"RedisNoMaster", "no writable master, or new clients fail"},
     {"RedisReplicaListWrong", "{{$labels.kind}} replicas: {{$value}}"},
     {"RedisReplicaMissing", "missing replicas: {{$value}}"},
     {"RedisSentinelMissing", "missing Sentinels: {{$value}}"},
-    {"RedisSplitBrain", "two masters accepted writes at the same time"},
-    {"RedisWriteRouteDown", "clients cannot reach the master"},
     {"RedisWritesLost", "lost writes: at least {{$value}}"},
     {"ReloadFailed", "{{$labels.instance}}: the exporter has internal errors", ValueSign::kNegative},
     {"ReloadFailed", "{{$labels.instance}}: the exporter rejected its new configuration", ValueSign::kZero},
@@ -91,8 +96,6 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"SiteCheckFailsOften", "at least {{$value | humanizePercentage}} of the attempts of {{$labels.check}} fail"},
     {"SiteCheckUnknown", "the result of check {{$labels.check}} is unknown"},
     {"SiteDependencyDown", "{{$labels.check}} fails"},
-    {"SiteDown", "the site is down"},
-    {"SiteMetricsStale", "{{$labels.site}}: no metrics arrive"},
     {"SiteResolverDown", "this resolver is down, and others serve their clients"},
     {"SiteUnreachable", "No client reaches the public service"},
     {"SitesDisagreeOnLeader", "{{$value}} {{$labels.service}} leaders accept writes"},
@@ -111,15 +114,25 @@ bool Fits(const PlainSummary& row, const Alert& alert, std::optional<double> val
          (row.kind.empty() || row.kind == LabelOf(alert.labels, "kind"));
 }
 
+const PlainSummary* RowFor(std::span<const PlainSummary> table, const Alert& alert, std::optional<double> value) {
+  const auto row = std::ranges::find_if(table, [&](const PlainSummary& one) { return Fits(one, alert, value); });
+  return row == table.end() ? nullptr : &*row;
+}
+
+// Prefers the rule's own summary, which the operator may have edited, unless it is incomplete or shows the fault's age.
+FilledText Sentence(const Alert& alert, std::string_view summary, std::optional<double> value) {
+  const PlainSummary* without_age = RowFor(kSummariesWithoutAge, alert, value);
+  const PlainSummary* plain = without_age != nullptr ? without_age : RowFor(kPlainSummaries, alert, value);
+  FilledText quoted = FillPlaceholders(summary, alert.labels, value);
+  const bool shows_age = without_age != nullptr && quoted.has_value;
+  if (plain == nullptr || (quoted.is_whole && !summary.empty() && !shows_age)) return quoted;
+  FilledText sentence = FillPlaceholders(plain->text, alert.labels, value);
+  if (!alert.subject.empty() && !IsUnnamedSite(alert.subject)) sentence.text = alert.subject + ": " + sentence.text;
+  return sentence;
+}
+
 std::string Headline(const Alert& alert, std::string_view summary, std::optional<double> value) {
-  const auto applies = [&](const PlainSummary& row) { return Fits(row, alert, value); };
-  const auto plain = std::find_if(std::begin(kPlainSummaries), std::end(kPlainSummaries), applies);
-  FilledText filled = FillPlaceholders(summary, alert.labels, value);
-  const bool can_be_quoted = filled.is_whole && !summary.empty() && summary.find("humanizeDuration") == summary.npos;
-  if (plain != std::end(kPlainSummaries) && !can_be_quoted) {
-    filled = FillPlaceholders(plain->text, alert.labels, value);
-    if (!alert.subject.empty() && !IsUnnamedSite(alert.subject)) filled.text = alert.subject + ": " + filled.text;
-  }
+  const FilledText filled = Sentence(alert, summary, value);
   const std::string text(Trim(filled.text));
   if (text.empty()) return "";
   std::vector<std::string> details;
@@ -136,7 +149,7 @@ std::string Headline(const Alert& alert, std::string_view summary, std::optional
 std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query) {
   const std::string headline = Headline(alert, summary, value);
   if (headline.empty()) return "";
-  const std::vector<std::string> findings = FindingsOf(alert, summary, query);
+  const std::vector<std::string> findings = FindingsOf(alert, query);
   return findings.empty() ? headline : headline + "; at that time: " + Join(findings, "; ");
 }
 

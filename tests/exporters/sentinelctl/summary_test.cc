@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <map>
+#include <set>
 
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/reports/alerts.h"
@@ -13,7 +15,9 @@ namespace sentinelctl::summary_test {
 std::string Worded(const std::string& name, const Labels& labels, std::string_view summary,
                    std::optional<double> value = {}, const std::vector<Series>& found = {}) {
   const Alert alert{.name = name, .priority = "P1", .subject = SubjectIn(labels), .labels = labels};
-  return SummaryOf(alert, summary, value, [&](const std::string&) { return found; });
+  return SummaryOf(alert, summary, value, [&](const std::string& query) {
+    return query.starts_with("ha_cause_info") ? found : std::vector<Series>();
+  });
 }
 
 Series Cause(Labels labels) {
@@ -60,6 +64,9 @@ TEST(Summary, KeepsAnOperatorsOwnWording) {
   EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ $labels.scope }} cannot sell"), "orders cannot sell");
   EXPECT_EQ(Worded("PostgresNoLeader", of, "down for {{ $value | humanizeDuration }}", 5),
             "orders: no writable member");
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "down for {{ $value }} s", 5), "orders: no writable member");
+  EXPECT_EQ(Worded("SiteCertificateExpiring", of, "renew it in {{ $value | humanizeDuration }}", 65),
+            "renew it in 1 min 5 s");
 }
 
 TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
@@ -72,13 +79,16 @@ TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
                                       Cause({{"is", "of Redis"}, {"service", "redis"}})};
   EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ range query \"ha_cause_info\" }}", 65, causes),
             "orders: no writable member; at that time: etcd is silent; pg1: its disk is full");
-  EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ if no_cause }}", 65, causes), "orders: no writable member");
+  EXPECT_EQ(Worded("PostgresNoLeader", of, "no sales", 65, causes),
+            "no sales; at that time: etcd is silent; pg1: its disk is full");
+  EXPECT_EQ(Worded("PostgresFailoverPaused", of, "{{ range query \"ha_cause_info\" }}", 65, causes),
+            "orders: Patroni is paused");
 }
 
 TEST(Summary, ListsAtMostTwentyFindings) {
   std::vector<Series> causes;
   for (int i = 100; i < 200; ++i) causes.push_back(Cause({{"is", std::to_string(i)}}));
-  EXPECT_THAT(Worded("Any", {{"scope", "orders"}}, "ha_cause_info", {}, causes), testing::EndsWith("; 118; 119"));
+  EXPECT_THAT(Worded("PostgresNoLeader", {{"scope", "orders"}}, "", {}, causes), testing::EndsWith("; 118; 119"));
 }
 
 // Whether the first action that is not a label or the value begins an addition to a complete clause.
@@ -93,8 +103,9 @@ bool HasPlainBeginning(std::string summary) {
   return cut > 0 && (summary.find_first_of(";,:") == 0 || summary.starts_with(" ("));
 }
 
-TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
-  int alerts = 0;
+// The name and the summary of each alert rule that is shipped.
+std::vector<std::pair<std::string, std::string>> ShippedSummaries() {
+  std::vector<std::pair<std::string, std::string>> summaries;
   for (const auto& file : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/alerts")) {
     if (file.path().extension() != ".yml") continue;
     const std::string text = ReadText(file.path());
@@ -105,14 +116,33 @@ TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
         const std::size_t begin = rules.find(before, at) + before.size();
         return std::string(Trim(rules.substr(begin, rules.find(after, begin) - begin), ">- \""));
       };
-      const std::string name = between("alert: ", " ");
-      const bool has_row = !Worded(name, {}, "").empty();
-      EXPECT_TRUE(has_row || HasPlainBeginning(between(" summary: ", " description: ")))
-          << name << " needs a row in kPlainSummaries";
-      ++alerts;
+      summaries.emplace_back(between("alert: ", " "), between(" summary: ", " description: "));
     }
   }
-  EXPECT_GT(alerts, 100);
+  EXPECT_GT(summaries.size(), 100u);
+  return summaries;
+}
+
+TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
+  for (const auto& [name, summary] : ShippedSummaries()) {
+    const bool has_row = !Worded(name, {}, "").empty();
+    EXPECT_TRUE(has_row || HasPlainBeginning(summary)) << name << " needs a row in kPlainSummaries";
+  }
+}
+
+// If this fails, update the alerts of that metric in kFindings.
+TEST(Summary, AReportReadsTheSameFindingsAsTheNotification) {
+  const auto shipped = ShippedSummaries();
+  std::map<std::string, std::set<std::string>> readers;  // The alerts for which a report reads each metric.
+  for (const auto& rule : shipped)
+    FindingsOf({.name = rule.first, .priority = "P1", .subject = ""}, [&](const std::string& query) {
+      readers[query.substr(0, query.find('{'))].insert(rule.first);
+      return std::vector<Series>();
+    });
+  EXPECT_TRUE(readers.contains("ha_cause_info"));
+  for (const auto& [metric, alerts] : readers)
+    for (const auto& [name, summary] : shipped)
+      EXPECT_EQ(alerts.contains(name), summary.find(metric) != summary.npos) << name << ", " << metric;
 }
 
 }  // namespace sentinelctl::summary_test
