@@ -7,11 +7,13 @@ namespace {
 const Metric kEtcdUp("postgres_ha_etcd_up", Type::kGauge,
                  "Whether the etcd member responds in time.", "pg_cluster",
                  "target_site", "endpoint");
-const Metric kEtcdApplyLag("postgres_ha_etcd_apply_lag_entries", Type::kGauge,
-                  "Log entries that the member has committed but not applied.", "pg_cluster",
-                  "target_site", "endpoint");
 const Metric kEtcdInfo("postgres_ha_etcd_info", Type::kInfo, "Version of the etcd member.", "pg_cluster",
                    "target_site", "endpoint", "version");
+
+std::optional<double> ApplyLagEntries(const EtcdLook& look) {
+  if (!look.raft_index || !look.raft_applied_index) return std::nullopt;
+  return std::max(0LL, *look.raft_index - *look.raft_applied_index);
+}
 
 const MetricTable<EtcdLook, 3> kEtcdMember({"pg_cluster", "target_site", "endpoint"}, {
     {"postgres_ha_etcd_healthy", Type::kGauge,
@@ -26,6 +28,8 @@ const MetricTable<EtcdLook, 3> kEtcdMember({"pg_cluster", "target_site", "endpoi
      "How much of the database file is in use. Defragmenting frees the rest.", &EtcdLook::database_used_bytes},
     {"postgres_ha_etcd_raft_term", Type::kGauge,
      "The raft term of etcd. It grows with every election.", &EtcdLook::raft_term},
+    {"postgres_ha_etcd_apply_lag_entries", Type::kGauge,
+     "Log entries that the member has committed but not applied.", ApplyLagEntries},
     {"postgres_ha_etcd_alarms", Type::kGauge,
      "Alarms of etcd (no space, corruption), as this member reports them.", &EtcdLook::alarms},
 });
@@ -42,9 +46,6 @@ void ShowEtcdMember(const std::array<std::string_view, 3>& labels, const EtcdLoo
   out.Add(kEtcdUp, labels, look.answered);
   if (!look.answered) return;
   kEtcdMember.Add(out, labels, look);
-  if (look.raft_index && look.raft_applied_index)
-    out.Add(kEtcdApplyLag, labels,
-            static_cast<double>(std::max(0LL, *look.raft_index - *look.raft_applied_index)));
   if (!look.version.empty()) out.Add(kEtcdInfo, {labels[0], labels[1], labels[2], look.version}, 1);
 }
 

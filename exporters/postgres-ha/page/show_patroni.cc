@@ -10,13 +10,6 @@ const Metric kPatroniUp("postgres_ha_patroni_up", Type::kGauge,
 const Metric kPatroniRole("postgres_ha_patroni_role", Type::kStateSet,
                           "The member's role, according to Patroni.", "pg_cluster", "target_site", "member",
                           "role");
-const Metric kPatroniRunning("postgres_ha_patroni_running", Type::kGauge,
-                             "Whether the member's PostgreSQL is running, streaming or in archive recovery, according "
-                             "to Patroni.",
-                             "pg_cluster", "target_site", "member");
-const Metric kPendingRestart("postgres_ha_patroni_pending_restart", Type::kGauge,
-                             "Whether the member must be restarted to apply a changed setting.",
-                             "pg_cluster", "target_site", "member");
 const Metric kLastSeen("postgres_ha_patroni_dcs_last_seen_timestamp_seconds", Type::kGauge,
                        "When the member's Patroni last reached its DCS (etcd), to the second. It is polled only while "
                        "PostgreSQL responds.",
@@ -33,6 +26,14 @@ const Metric kCandidates("postgres_ha_patroni_failover_candidates", Type::kGauge
                          "While Patroni is paused, they can only be promoted manually. In a standby cluster: how many "
                          "could become standby leader.",
                          "pg_cluster", "target_site");
+
+const MetricTable<PatroniMember, 3> kListedMember({"pg_cluster", "target_site", "member"}, {
+    {"postgres_ha_patroni_running", Type::kGauge,
+     "Whether the member's PostgreSQL is running, streaming or in archive recovery, according to Patroni.",
+     [](auto& entry) { return Runs(entry).IsUnknown() ? std::nullopt : std::optional(Runs(entry).IsYes()); }},
+    {"postgres_ha_patroni_pending_restart", Type::kGauge,
+     "Whether the member must be restarted to apply a changed setting.", &PatroniMember::pending_restart},
+});
 
 const MetricTable<PatroniConfig, 2> kPatroniSettings({"pg_cluster", "target_site"}, {
     {"postgres_ha_patroni_ttl_seconds", Type::kGauge,
@@ -89,8 +90,7 @@ void ShowPatroniOfMember(const std::string& cluster, const MemberSnapshot& m, co
   const PatroniMember& entry = *m.patroni.entry;
   out.AddState(kPatroniRole, {cluster, m.id.site, m.label, ""},
                {"leader", "standby_leader", "sync_standby", "quorum_standby", "replica"}, entry.role);
-  if (const Tri runs = Runs(entry); !runs.IsUnknown()) out.Add(kPatroniRunning, labels, runs.IsYes());
-  out.Add(kPendingRestart, labels, entry.pending_restart);
+  kListedMember.Add(out, labels, entry);
   if (!m.responds || m.server.foreign) return;
   if (auto disagrees = RoleDisagrees(entry, m.Writable())) out.Add(kDisagreement, labels, *disagrees);
 }
