@@ -38,7 +38,7 @@ constexpr Duration kScrapeTimeout = 9500ms;  // of a client that does not say
 constexpr Duration kDrainAtMost = 12s, kFlushAtMost = 2s, kReloadAtMost = 30s;
 constexpr int kWatchMilliseconds = 5000;
 constexpr Duration kStateFreeWithin = 2s;  // an earlier process may still be ending
-constexpr Duration kLeaveAtOnce = 1s, kLeaveAtMost = 20s;
+constexpr Duration kLeaveAtOnce = 1s;
 
 // What requests are counted by, besides the path of the metrics; all others are "other".
 constexpr std::string_view kPaths[] = {"/",        "/-/healthy", "/-/ready",     "/-/reload",    "/report",
@@ -357,10 +357,11 @@ void Running::Drain(HttpServer& listening) {
   draining_ = true;
   Reloaded(std::numeric_limits<int>::max(), "the program is stopping");
   listening.Drain(Deadline::In(kDrainAtMost));
-  if (!scraper_.Leave(Deadline::In(kLeaveAtOnce))) {
+  const Deadline polls_end = Deadline::In(kLeaveAtMost);
+  if (!scraper_.Leave(polls_end.AtMost(kLeaveAtOnce))) {
     Log(Level::kInfo, "waiting for the polls that are still running; another signal stops at once");
     EndAtNextSignal();
-    scraper_.Leave(Deadline::In(kLeaveAtMost));
+    scraper_.Leave(polls_end);
   }
   writer_.Flush(Deadline::In(kFlushAtMost));
 }

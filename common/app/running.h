@@ -17,6 +17,9 @@
 // changes the set of targets; everybody else asks it to.
 class Running {
  public:
+  // How long a shutdown waits for the polls that are still running.
+  static constexpr Duration kLeaveAtMost = std::chrono::seconds(20);
+
   struct Options {
     std::string config_file, state_directory, metrics_path;
     bool lifecycle = false;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/app/running.h"
 #include "tests/common/exporting.h"
 
 // How Main() ends, and what survives it.
@@ -61,6 +62,9 @@ TEST(Stop, LetsTargetsLeaveButWaitsASecondAtMost) {
     EXPECT_EQ(times, left ? 3u : 0u) << log;
   }
 }
+
+// Leave.* show that the wait ends at the deadline that it is given.
+TEST(Stop, WaitsTwentySecondsAtMostForPolls) { EXPECT_EQ(Running::kLeaveAtMost, 20s); }
 
 // Waits for the first look: it is under way once it has left its facts on the disk.
 bool Looks(const TemporaryDirectory& state) {
