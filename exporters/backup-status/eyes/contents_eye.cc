@@ -68,10 +68,10 @@ Next ContentsEye::Look(const Deadline& deadline) {
   });
   const Deadline until = deadline.AtMost(kBusyInterval);
   while (!until.Over() && (current_ || StartNext())) {
-    if (thread_->Await(until)) {
+    if (thread_->Await(until.AtMost(timeouts_.set_aside - current_->idle()))) {
       PostResult(*current_);
       current_.reset();
-    } else if (current_->idle() > timeouts_.set_aside) {
+    } else if (current_->idle() >= timeouts_.set_aside) {
       stalled_.push_back({*current_, std::exchange(thread_, std::make_unique<QuietThread>())});
       current_.reset();
     }

@@ -72,6 +72,41 @@ TEST(ContentsEye, AHangingReadIsReportedAndDoesNotHoldUpOtherBackups) {
   EXPECT_EQ(*hanging_opens, 1);
 }
 
+// Whether a single poll goes on to another backup while a read hangs.
+bool ServesAnotherBackup(Duration set_aside, Duration poll) {
+  const TemporaryDirectory folder;
+  const ContentsEye::Task task{
+      {}, OptionsFrom("backups: [{name: a, places: [{name: disk, directory: " + folder.path() + "}]}]")};
+  std::promise<void> release;
+  const auto open = [released = release.get_future().share()](const SourceOptions& where, const FileNames& names) {
+    released.wait();
+    return OpenSource(where, names);
+  };
+  const auto board = std::make_shared<RecordingBoard>();
+  bool served = false;
+  const auto other = [&] {
+    served = true;
+    return std::optional<ContentsEye::Task>();
+  };
+  const auto hanging = [&] { return board->last ? std::nullopt : std::optional(task); };
+  ContentsEye eye({{other, board}, {hanging, board}}, 1e9, {set_aside, 1h}, open);
+  eye.Look(Deadline::In(poll));
+  const bool served_meanwhile = served;
+  release.set_value();
+  EXPECT_TRUE(Eventually(60, [&] {
+    eye.Look(Deadline::In(50ms));
+    return static_cast<bool>(board->last);
+  }));
+  return served_meanwhile;
+}
+
+TEST(ContentsEye, AHangingReadDelaysOtherBackupsByTenSecondsAtMost) {
+  EXPECT_EQ(ContentsEye::kTimeouts.set_aside, 10s);
+  EXPECT_FALSE(ServesAnotherBackup(1h, 20ms));
+  // On a busy machine, the poll may be over first.
+  EXPECT_TRUE(Eventually(60, [] { return ServesAnotherBackup(10ms, 1h); }));
+}
+
 TEST(ContentsEye, AReadThatThrowsMakesTheFileUnreadable) {
   const ContentsEye::Task task{{}, OptionsFrom("backups: [{name: a, places: [{name: disk, directory: /backups}]}]")};
   const auto board = std::make_shared<RecordingBoard>();
