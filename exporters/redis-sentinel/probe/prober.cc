@@ -8,9 +8,6 @@
 
 namespace {
 
-// This allows for a connection, a TLS handshake and the batch. A slower server also fails its polls.
-constexpr int kPollTimeoutsPerProbe = 3;
-
 // A Sentinel's batch is INFO and SENTINEL MASTERS, followed by the commands of MasterReplies for each master.
 constexpr std::size_t kCommandsBeforeMasters = 2;
 constexpr const char* kCommandsPerMaster[] = {"REPLICAS", "SENTINELS", "CKQUORUM"};

@@ -13,6 +13,9 @@
 // last poll failed.
 class ServerProber : public Prober {
  public:
+  // This allows for a connection, a TLS handshake and the batch. A slower server also fails its polls.
+  static constexpr int kPollTimeoutsPerProbe = 3;
+
   // `server` is the name that the verdict uses. `poll_timeout` is the key query_timeout.
   ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
                Duration poll_timeout, std::set<WatchedKey> keys = {});

@@ -14,7 +14,8 @@ using namespace std::chrono_literals;
 namespace prober_test {
 
 // Probes a scripted node after one poll of it, which failed unless `poll` is OK.
-Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const std::set<WatchedKey>& keys = {}) {
+Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const std::set<WatchedKey>& keys = {},
+                Duration poll_timeout = 10s) {
   const HostPort address{"127.0.0.1", port};
   DeploymentOptions options;
   options.servers = {address};
@@ -25,7 +26,7 @@ Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const 
   RedisConnectionOptions connection;
   connection.stream = {address.host, port, {}};
   ProbePage page;
-  status = ServerProber(board, ToText(address), connection, 10s, keys).Probe(Deadline::In(30s), page);
+  status = ServerProber(board, ToText(address), connection, poll_timeout, keys).Probe(Deadline::In(30s), page);
   return ReadPage(page.Render());
 }
 
@@ -40,6 +41,14 @@ TEST(ServerProber, SendsOnlyInfoToANode) {
   EXPECT_TRUE(status.ok()) << status;
   EXPECT_EQ(page.Get("redis_up"), 1);
   EXPECT_EQ(page.Get("redis_connected_clients"), 7);
+}
+
+TEST(ServerProber, WaitsThreeQueryTimeoutsAtMost) {
+  EXPECT_EQ(ServerProber::kPollTimeoutsPerProbe, 3);
+  Peer node([](const Socket& client) { AwaitClose(client); });  // It hangs up before the request's own deadline.
+  absl::Status status;
+  EXPECT_EQ(ProbeAfter(absl::OkStatus(), node.port(), status, {}, 5ms).Get("redis_up"), 0);
+  EXPECT_TRUE(absl::IsDeadlineExceeded(status)) << status;
 }
 
 TEST(ServerProber, AKeyThatCannotBeReadCostsOnlyItsSeries) {
