@@ -114,6 +114,21 @@ TEST(PiholeDegradation, ASlowUpstreamIsNoOutage) {
   }
 }
 
+TEST(PiholeDegradation, ASlowQueryGetsThreeTimeoutsOrFiveSeconds) {
+  DnsLook look;
+  look.probes.resize(2);
+  for (ProbeSeen& probe : look.probes) probe.transport = DnsTransport::kUdp;
+  look.probes[0].answered = true;
+  look.probes[1].outcome = ProbeOutcome::kTimeout;
+  for (const auto& [timeout, longest] : {std::pair(1s, 3s), std::pair(2s, 5s)}) {
+    ReplyWait replies(timeout);
+    EXPECT_EQ(replies.wait(), timeout);
+    replies.EndLook(look, At(0));
+    replies.BeginLook(At(1));
+    EXPECT_EQ(replies.wait(), longest);
+  }
+}
+
 TEST(PiholeDegradation, AnUpstreamThatClientsGiveUpOnIsDownUntilItIsOnlySlow) {
   Simulation pihole;
   pihole.Run(60);

@@ -78,6 +78,15 @@ TEST(LockQueues, QueueBehindOneTransactionIsNamedAndEnds) {
   EXPECT_THAT(c.Causes(), IsEmpty());
 }
 
+TEST(LockQueues, CountAfterFifteenSeconds) {
+  Cluster c;
+  c.Play(15, [&](int) { c.Queue(30); });
+  DeliverSql(*c.set, "pg1", 14.999, 0, c.leader);
+  EXPECT_THAT(c.Snapshot().clients.blockages, IsEmpty());
+  DeliverSql(*c.set, "pg1", 15, 0, c.leader);
+  EXPECT_EQ(c.Snapshot().clients.blockages.size(), 1u);
+}
+
 TEST(LockQueues, RepeatedQueuesAddUp) {
   Cluster c;
   c.Play(120, [&](int t) { c.Queue(t % 30 < 22 ? 30 : 0, t / 30); });

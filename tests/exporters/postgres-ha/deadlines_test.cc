@@ -1,7 +1,11 @@
 // The deadlines that the manual promises, on the simulated clock. tests/README.md lists them.
 #include <gtest/gtest.h>
 
+#include "exporters/postgres-ha/eyes/connection.h"
 #include "exporters/postgres-ha/verdict/canary_facts.h"
+#include "exporters/postgres-ha/verdict/patroni_lists.h"
+#include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/write_checks.h"
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/page.h"
 
@@ -50,6 +54,56 @@ TEST(Deadlines, NewConnectionsThatFailAreAnOutageAfterFiveSeconds) {
     facts.Step(member, CanaryLook{answer}, At(14.9), At(15));
     EXPECT_TRUE(facts.TroubleOf(member, At(15)));
   }
+}
+
+TEST(Deadlines, NewConnectionsThatAreOftenRefusedAreAnOutageAfterThirtySeconds) {
+  const MemberId member{"home", "pg1"};
+  CanaryFacts facts;
+  const auto poll = [&](double at, Answer answer) { facts.Step(member, CanaryLook{answer}, At(at), At(at)); };
+  for (int at = 0; at < 30; ++at) poll(at, at % 4 == 3 ? Answer::kAnswered : Answer::kFull);
+  poll(29.999, Answer::kFull);
+  EXPECT_FALSE(facts.TroubleOf(member, At(29.999)));
+  poll(30, Answer::kFull);
+  EXPECT_TRUE(facts.TroubleOf(member, At(30)));
+}
+
+TEST(Deadlines, CommitsThatWaitAreAnOutageAfterFiveSeconds) {
+  const MemberId member{"home", "pg1"};
+  SqlLook look = Primary(1000);
+  look.commits = CommitWaiters{false, true, 900, {}};  // They wait for the disk.
+  CommitWaits waits;
+  const auto poll = [&](double at) { waits.Observe(member, look, WalRing(), {At(at), At(at)}); };
+  for (double at : {0.0, 1.0, 2.0, 3.0, 4.0, 5.0, 5.999}) poll(at);  // The poll at 1 s is the first without progress.
+  EXPECT_FALSE(waits.TroubleOf(member, At(5.999)));
+  poll(6);
+  EXPECT_TRUE(waits.TroubleOf(member, At(6)));
+}
+
+TEST(Deadlines, PatronisListCountsForEightSeconds) {
+  PatroniLists lists;
+  lists.Observe("home", PatroniLook(), {At(0), At(0)});
+  EXPECT_FALSE(lists.Contains({"home", "pg1"}, Member(), At(8)).IsUnknown());
+  EXPECT_TRUE(lists.Contains({"home", "pg1"}, Member(), At(8.001)).IsUnknown());
+}
+
+TEST(Deadlines, AStandbyThatReceivesNoWalIsNoticedAfterTwoSeconds) {
+  const auto is_noticed = [](double at) {
+    MemberSnapshot standby;
+    standby.wal.advanced_at = At(0);
+    standby.poll.last.end = At(at);
+    standby.lag.loss_seconds = at;
+    return HasStoppedReceiving(standby);
+  };
+  EXPECT_FALSE(is_noticed(2));
+  EXPECT_TRUE(is_noticed(2.001));
+}
+
+// PostgresConnection.* show that the server is left alone during this pause.
+TEST(Deadlines, ARejectedLoginIsRetriedAfterThirtySeconds) { EXPECT_EQ(kBackOffRefused, std::chrono::seconds(30)); }
+
+// The server enforces it, as statement_timeout.
+TEST(Deadlines, TheApplicationsQueryGetsFiveSeconds) {
+  EXPECT_EQ(OneSite().application.emplace().timeout, std::chrono::seconds(5));
 }
 
 }  // namespace deadlines_test

@@ -101,6 +101,21 @@ TEST(Routes, AKeptSessionThatGoesOnProvesNothing) {
   EXPECT_TRUE(watch.service(kRw).open_outage());
 }
 
+TEST(Routes, NewConnectionsMayTimeOutForFiveSeconds) {
+  Watch watch;
+  watch.See(0, 0.02, kRw, true, Primary(1));
+  const auto times_out = [&](double begin, double took) {
+    watch.See(begin, 0, kRw, false, Primary(1));
+    watch.See(begin, took, kRw, true, Failed(Answer::kTimeout));
+  };
+  for (double at : {1, 2, 3, 4, 5}) times_out(at, 0.9);
+  // An outage takes several failed polls.
+  for (double at : {5.997, 5.998, 5.999}) times_out(at, 0);
+  EXPECT_FALSE(watch.service(kRw).open_outage());
+  for (double at : {6.0, 6.001, 6.002}) times_out(at, 0);
+  EXPECT_TRUE(watch.service(kRw).open_outage());
+}
+
 TEST(Routes, SlowLoginsNeitherBeginNorProlongAnOutage) {
   for (bool after_outage : {false, true}) {
     Watch watch;
