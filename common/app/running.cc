@@ -36,7 +36,6 @@ namespace {
 
 constexpr Duration kScrapeTimeout = 9500ms;  // of a client that does not say
 constexpr Duration kDrainAtMost = 12s, kFlushAtMost = 2s, kReloadAtMost = 30s;
-constexpr int kWatchMilliseconds = 5000;
 constexpr Duration kStateFreeWithin = 2s;  // an earlier process may still be ending
 constexpr Duration kLeaveAtOnce = 1s;
 
@@ -329,7 +328,7 @@ void Running::Serve(HttpServer& listening) {
   Descriptor arrived(signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC));
   while (true) {
     pollfd fds[] = {{arrived.fd(), POLLIN, 0}, {wake_.fd(), POLLIN, 0}};
-    poll(fds, 2, WatchesFiles() ? kWatchMilliseconds : -1);
+    poll(fds, 2, WatchesFiles() ? static_cast<int>(kWatchedFilesInterval.count()) : -1);
     eventfd_t ignored;
     eventfd_read(wake_.fd(), &ignored);
     bool reload = WatchedFilesChanged();

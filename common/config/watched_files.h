@@ -1,8 +1,12 @@
 #pragma once
+#include <chrono>
 #include <string>
 #include <vector>
 
 // Files that another program generates, and whose change reloads the configuration. All functions are thread-safe.
+
+// How often a running exporter calls WatchedFilesChanged().
+inline constexpr std::chrono::milliseconds kWatchedFilesInterval = std::chrono::seconds(5);
 
 // Returns the regular files that match a pattern of the shell, sorted.
 std::vector<std::string> MatchingFiles(const std::string& pattern);

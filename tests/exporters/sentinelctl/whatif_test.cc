@@ -229,6 +229,10 @@ TEST(WhatIf, AwaitsOnlyPollsThatPrecededTheQuestionAndAreRepeatedSoon) {
   EXPECT_TRUE(awaits(19, 5));
   EXPECT_FALSE(awaits(4, 5));
   EXPECT_FALSE(awaits(200, 0));
+  // The wait is longest for a poll that came just before the question.
+  EXPECT_TRUE(awaits(29.999, 29));
+  EXPECT_FALSE(awaits(30, 29));
+  EXPECT_FALSE(awaits(30.001, 30));
   EXPECT_FALSE(awaits(std::nullopt, 0));
 }
 

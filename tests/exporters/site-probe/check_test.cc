@@ -144,9 +144,11 @@ TEST(HttpCheck, KeepsItsConnectionIfConfigured) {
     check.keeps_connection = keeps;
     for (int i = 0; i < 3; ++i) EXPECT_TRUE(TryHttp(check, {}, Deadline::In(10s), &kept).passed());
   }
+  kept.since = Clock::now() - 4min - 30s;
+  EXPECT_TRUE(TryHttp(check, {}, Deadline::In(10s), &kept).passed());
   EXPECT_EQ(peer.connections(), 3 + 1);
   // An old connection is replaced, so that the certificate is verified again.
-  kept.since -= 1h;
+  kept.since = Clock::now() - 5min;
   EXPECT_TRUE(TryHttp(check, {}, Deadline::In(10s), &kept).passed());
   EXPECT_EQ(peer.connections(), 3 + 2);
 }

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <random>
 
+#include "common/config/watched_files.h"
 #include "tests/exporters/site-probe/replay.h"
 
 namespace deadlines_test {
@@ -42,5 +43,10 @@ TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinThreeMinutes) {
     }
   }
 }
+
+// TargetFiles.EveryChangeIsNoticedOnce shows that the first check after a change notices it.
+TEST(Deadlines, TargetFilesAreCheckedEveryFiveSeconds) { EXPECT_EQ(kWatchedFilesInterval, std::chrono::seconds(5)); }
+
+TEST(Deadlines, AResolverGetsFiveSeconds) { EXPECT_EQ(kResolverTimeout, std::chrono::seconds(5)); }
 
 }  // namespace deadlines_test

@@ -101,8 +101,8 @@ TEST(Wireguard, ATunnelThatReceivesNothingIsDown) {
   for (; at < 300; at += 10) tracker.Observe(Look(at, at, at, 25, at - 60), NowAt(at));
   EXPECT_EQ(Up(tracker, at - 10), true);
   for (; at < 540; at += 10) tracker.Observe(Look(at, 290, at, 25, 240), NowAt(at));
-  EXPECT_EQ(Up(tracker, 520), true);
-  EXPECT_EQ(Up(tracker, 530), false);
+  EXPECT_EQ(Up(tracker, 290 + 210 + 25), true);
+  EXPECT_EQ(Up(tracker, 290 + 210 + 25.001), false);
 }
 
 TEST(Wireguard, WithoutKeepalivesSentDataMustBeAcknowledged) {
