@@ -63,14 +63,21 @@ std::optional<SharedEndpoint::Response> SharedEndpoint::Poll(const std::string& 
   const Instant arrived = Clock::now();
   std::optional<Response> shared;
   KeptConnection connection;
+  // The eye that polls a silent server sends its next request at once, so the others may never find the endpoint idle.
+  auto has_new_failure = [&](State& state) {
+    const auto client = state.clients.find(eye);
+    const bool received = client != state.clients.end() && client->second.response_number == state.response_number;
+    return state.failing_since && !received;
+  };
   const bool sends = state_.Await(
-      deadline.at(), [](State& state) { return !state.busy; },
+      deadline.at(), [&](State& state) { return !state.busy || has_new_failure(state); },
       [&](State& state) {
         std::erase_if(state.clients,
                       [&](auto& item) { return arrived - item.second.last_poll > kClientForgottenAfter; });
         Client& client = state.clients[eye];
         client.last_poll = arrived;
         if (regular) client.last_regular_poll = arrived;
+        if (state.busy && has_new_failure(state)) shared = state.DeliverTo(client);
         if (state.busy) return false;
         const std::optional<Instant> retry_at = RetryAt(state);
         const bool too_early = retry_at && Clock::now() < *retry_at;

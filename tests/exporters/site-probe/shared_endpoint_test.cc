@@ -48,6 +48,30 @@ TEST(SharedEndpoint, SharesFailuresAndTheFirstSuccess) {
   EXPECT_FALSE(endpoint.RetryAt());
 }
 
+// An eye that waited for the request in flight would not notice that DNS leads its clients elsewhere meanwhile.
+TEST(SharedEndpoint, SharesAFailureWhileTheNextRequestIsInFlight) {
+  std::atomic<int> requests = 0;
+  std::promise<void> in_flight, over;
+  const auto began = in_flight.get_future();
+  Peer peer([&, still = over.get_future().share()](const Socket& s) {
+    if (++requests == 2) {
+      in_flight.set_value();
+      still.wait();
+    }
+    RespondWith(s, HttpResponse(503));
+  });
+  SharedEndpoint endpoint(To(peer, 1s, 20s));
+  const auto first = Ask(endpoint, "a");
+  Deadline(*endpoint.RetryAt()).Sleep();
+  auto second = std::async(std::launch::async, [&] { return Ask(endpoint, "a"); });
+  began.wait_for(20s);
+  const auto shared = endpoint.Poll("b", Deadline::In(0s));
+  over.set_value();
+  ASSERT_TRUE(shared);
+  EXPECT_EQ(shared->end, first->end);
+  EXPECT_GT(second.get()->end, first->end);
+}
+
 TEST(SharedEndpoint, PollsLessOftenAfterARejection) {
   Peer peer(Responds(HttpResponse(429)));
   SharedEndpoint endpoint(To(peer, 5s, 10s));
