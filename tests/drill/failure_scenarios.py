@@ -14,7 +14,7 @@ from rig.waiting import wait_for
 
 REPLICA = "(replica)"  # A placeholder for the member that is the replica at that time.
 GAP_S = 1  # A shorter pause in writes counts as a reconnection, not as an outage.
-NEWS_S = 10  # The exporter tries a new connection to a server that has just restarted within this time.
+NEWS_S = 10  # Within this time the Sentinels and the exporter have polled a server that has just restarted.
 
 
 class Weakness(NamedTuple):

@@ -9,6 +9,7 @@ from rig.waiting import wait_for
 
 SITE, OTHER = "on-premise", "cloud"
 PACE_S, TIMEOUT_S = 1, 1            # These match the lab's configuration.
+PROVIDER_CHECK_S = 3 * PACE_S       # To spare a failing server, the exporter repeats the provider's check only so often.
 MID_ERROR_S, MEDIAN_ERROR_S, LOOSE_S = 1.5, 0.5, 60
 FAULTS = {"killed": ("fault", "killed"), "hung": ("fault", "hung"), "cut": ("cut",)}
 ENDS = {"cut": ("heal",), "fault": ("fault", "normal")}
@@ -75,7 +76,7 @@ def judge_policy(lab, watch, page, before, began, strict):
     if measured.grown(page, before, "site_failovers_unexpected_total", target_site=OTHER):
         wrong.append("the failover was called unexpected")
     by = 3 * int(lab["INTERVAL"]) + int(lab["TIMEOUT_MS"]) / 1000
-    if strict and not max(by, changed - began) <= watch.expected - began <= by + PACE_S + 2 * TIMEOUT_S:
+    if strict and not max(by, changed - began) <= watch.expected - began <= by + PROVIDER_CHECK_S + 2 * TIMEOUT_S:
         wrong.append(f"the record changed {changed - began:.1f} s after the fault,"
                      f" and was to change by {watch.expected - began:.1f}")
     if strict and not -0.1 <= seen - changed <= PACE_S + 2 * TIMEOUT_S:
