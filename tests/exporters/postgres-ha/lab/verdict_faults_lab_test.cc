@@ -191,8 +191,10 @@ std::vector<double> KeepaliveSeconds(int server_port) {
 TEST_F(VerdictFaults, ServersDropDeadExporterSessionsSoon) {
   Exporter exporter(TwoSites());
   exporter.AwaitHealthy();
-  auto timers = KeepaliveSeconds(lab.Port("pg2"));
-  EXPECT_TRUE(std::any_of(timers.begin(), timers.end(), [](double s) { return s <= 10; }));
+  // Until a response is acknowledged, the kernel shows the timer for its retransmission instead.
+  exporter.Await(10, "a session has a keepalive timer of at most 10 s", [&](const Page&) {
+    return std::ranges::any_of(KeepaliveSeconds(lab.Port("pg2")), [](double s) { return s <= 10; });
+  });
 }
 
 // PgBouncer rejects session settings, and shares server sessions among its clients.
