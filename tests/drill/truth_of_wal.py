@@ -39,7 +39,7 @@ def switched_at(lab, survivor, timeline):
     def ended():
         with urllib.request.urlopen(url, timeout=5) as answer:
             return [line[1] for line in json.load(answer) if line[0] == timeline]
-    return wait_for(40, f"the history of {survivor} tells of timeline {timeline}", ended)[-1]
+    return wait_for(40, f"the history of {survivor} lists timeline {timeline}", ended)[-1]
 
 
 def present(lab, member, since):

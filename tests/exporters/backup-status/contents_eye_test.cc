@@ -72,7 +72,7 @@ TEST(ContentsEye, AHangingReadIsReportedAndDoesNotHoldUpOtherBackups) {
   EXPECT_EQ(*hanging_opens, 1);
 }
 
-// Whether a single poll goes on to another backup while a read hangs.
+// Returns whether one poll reads a second backup while the read of the first hangs.
 bool ServesAnotherBackup(Duration set_aside, Duration poll) {
   const TemporaryDirectory folder;
   const ContentsEye::Task task{
