@@ -244,7 +244,7 @@ checks(service_page servers common/app common/pages tests/common/service_page
   COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
 checks(tests_run tests/run tests/lab/retried COMMAND ${tests}/tools/run_test)
 checks(tests_lint tests/lint tests/tools COMMAND ${tests}/tools/lint_test)
-# The lab itself starts four at once, which is no quiet neighbour.
+# The lab itself starts three at once, which is no quiet neighbour.
 checks(lab servers tests/lab tests/rig COMMAND ${tests}/lab/lab_test.sh)
 set_tests_properties(lab PROPERTIES RUN_SERIAL ON)
 # The example of two sites, as it is, and with mistakes in it. They wait most of the time.
