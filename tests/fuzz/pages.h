@@ -10,6 +10,7 @@
 #include <type_traits>
 
 #include "common/config/config.h"
+#include "common/endpoint/machines.h"
 #include "common/forecast/next_failure.h"
 #include "common/log.h"
 #include "common/pages/report_json.h"
@@ -90,14 +91,29 @@ class FuzzedExporter {
       group.judge->News();
       for (Report& report : group.judge->Reports(now)) NameExceptions(reports.emplace_back(std::move(report)));
     }
+    DeclareMachinesOf(reports);
     ReportPage(reports, {}, false, now);
     ChecklistPage(reports, {}, now);
     ServicePage(reports, {}, {}, false, now);
     if (!ReadReportJson(ReportJson(reports, {}, now)).ok()) Abort("a peer could not read /report");
+    DeclareMachines({});
     if (InternalErrorCount() > 0) Abort("an exception was contained");
   }
 
  private:
+  // The pages would otherwise query this host's resolver for each name without an address, and wait for the response.
+  static void DeclareMachinesOf(const std::vector<Report>& reports) {
+    std::vector<DeclaredMachine> machines;
+    for (const Report& report : reports)
+      for (const Forecast& forecast : report.forecasts) {
+        if (forecast.by != "machine") continue;
+        DeclaredMachine machine = FindMachine(forecast.gone).value_or(DeclaredMachine{forecast.gone});
+        if (machine.addresses.empty()) machine.addresses = {"192.0.2." + std::to_string(machines.size() % 256)};
+        machines.push_back(std::move(machine));
+      }
+    DeclareMachines(std::move(machines));
+  }
+
   [[noreturn]] static void Abort(const std::string& why) {
     std::cerr << why << "\n";
     std::abort();
