@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <type_traits>
+#include <vector>
 
 #include "common/config/config.h"
 #include "common/endpoint/machines.h"
@@ -19,6 +20,25 @@
 #include "common/system/internal_error.h"
 #include "tests/support/times.h"
 
+#ifdef LIBFUZZER
+// Rendering takes most of the time, and a mutant repeats the first steps of its parent. So a search renders only the
+// last step, and reaches the earlier ones with shorter inputs.
+inline constexpr bool kRendersEveryStep = false;
+
+// Turns off the entropic schedule, which is slow when each input covers thousands of edges.
+// A flag on the command line takes precedence.
+extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
+  static char flag[] = "-entropic=0";
+  static std::vector<char*> arguments(*argv, *argv + *argc + 1);
+  arguments.insert(arguments.begin() + 1, flag);
+  ++*argc;
+  *argv = arguments.data();
+  return 0;
+}
+#else
+inline constexpr bool kRendersEveryStep = true;
+#endif
+
 class Changes {
  public:
   Changes(const uint8_t* data, std::size_t size) : rest_(data, std::min(size, 3 * kMaxChanges)) {}
@@ -26,13 +46,14 @@ class Changes {
   // Begins the next step. The first one changes nothing, and only counts the properties.
   bool Next() {
     if (!std::exchange(begun_, true)) return true;
-    if (rest_.size() < 3) return false;
+    if (is_last()) return false;
     chosen_ = rest_[0] % std::exchange(offered_, 0);
     value_ = rest_[1];
     pause_ = rest_[2];
     rest_ = rest_.subspan(3);
     return true;
   }
+  bool is_last() const { return rest_.size() < 3; }
   // Each step offers the same properties in the same order.
   template <class T>
   void Vary(T& property, std::initializer_list<std::type_identity_t<T>> values) {
@@ -80,6 +101,14 @@ class FuzzedExporter {
       if (const auto board = std::dynamic_pointer_cast<Target>(group.judge)) board->Post(evidence, NowAt(now_));
   }
 
+  void EndStep(const Changes& changes) {
+    // The news depend on what was logged before, so every step takes them.
+    for (const Group& group : groups_)
+      if (group.judge) group.judge->News();
+    if (kRendersEveryStep || changes.is_last()) Render();
+  }
+
+ private:
   // Renders everything, and aborts if anything has thrown since the program started.
   void Render() {
     const Now now = NowAt(now_);
@@ -88,7 +117,6 @@ class FuzzedExporter {
     for (const Group& group : groups_) {
       if (!group.judge) continue;
       group.judge->Show(now, samples);
-      group.judge->News();
       for (Report& report : group.judge->Reports(now)) NameExceptions(reports.emplace_back(std::move(report)));
     }
     DeclareMachinesOf(reports);
@@ -100,7 +128,6 @@ class FuzzedExporter {
     if (InternalErrorCount() > 0) Abort("an exception was contained");
   }
 
- private:
   // The pages would otherwise query this host's resolver for each name without an address, and wait for the response.
   static void DeclareMachinesOf(const std::vector<Report>& reports) {
     std::vector<DeclaredMachine> machines;

@@ -121,7 +121,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   absl::Status of_report, of_pgbackrest, of_wal, of_wal_server;
   bool others_are_polled = true;
   double at = 0;
-  for (Changes changes(data, size); changes.Next(); exporter.Render()) {
+  for (Changes changes(data, size); changes.Next(); exporter.EndStep(changes)) {
     for (Folder& folder : folders) folder.Change(changes);
     Change(finding, changes);
     Change(run, changes);

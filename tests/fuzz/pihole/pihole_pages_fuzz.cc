@@ -110,7 +110,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   std::string holder = "a";
   bool has_duplicate = false;
   double at = 0;
-  for (Changes changes(data, size); changes.Next(); exporter.Render()) {
+  for (Changes changes(data, size); changes.Next(); exporter.EndStep(changes)) {
     for (Resolver& resolver : resolvers) resolver.Change(changes);
     for (WebServer& server : web_servers) server.Change(changes);
     changes.Vary(holder, {"a", "b", "c", ""});

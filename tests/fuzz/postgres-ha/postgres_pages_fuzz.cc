@@ -239,7 +239,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   const std::size_t manager = size % std::size(kManagers);
   FuzzedExporter<DataSetBoard> exporter(LoadGroups, std::string(kHomeSite) + kManagers[manager]);
   Cluster cluster{.exporter = exporter, .has_patroni = manager != 2};
-  for (Changes changes(data, size); changes.Next(); exporter.Render()) {
+  for (Changes changes(data, size); changes.Next(); exporter.EndStep(changes)) {
     cluster.Change(changes);
     for (int i = 0; i < kPollsPerChange; ++i) {
       cluster.at += changes.interval_seconds();

@@ -178,7 +178,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   std::vector<Server> servers = {{k1, kS1}, {k2, kS2}, {k3, kS3}};
   Surroundings surroundings;
   double at = 0;
-  for (Changes changes(data, size); changes.Next(); exporter.Render()) {
+  for (Changes changes(data, size); changes.Next(); exporter.EndStep(changes)) {
     surroundings.Change(changes);
     for (Server& server : servers) {
       server.ChangeNode(changes);

@@ -141,7 +141,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
   std::vector<Resolver> resolvers = {{"record", false}, {"ns2", false}, {"a", true}, {"b", true}};
   OwnHost host;
   double at = 0;
-  for (Changes changes(data, size); changes.Next(); exporter.Render()) {
+  for (Changes changes(data, size); changes.Next(); exporter.EndStep(changes)) {
     host.Change(changes);
     for (Checked& check : checks) check.Change(changes);
     for (Resolver& resolver : resolvers) resolver.Change(changes);
