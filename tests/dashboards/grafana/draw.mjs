@@ -4,13 +4,14 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import readline from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import esbuild from 'esbuild';
 import puppeteer from 'puppeteer-core';
 
-const here = import.meta.dirname;
+const here = path.dirname(fileURLToPath(import.meta.url));
 const modules = path.join(here, 'node_modules');
 
-// Maps and code editors, which Grafana's components would load, are not installed (package.json).
+// No panel has a map or a code editor, but Grafana's components would load them.
 const withoutEditors = {
   name: 'without-editors',
   setup(build) {

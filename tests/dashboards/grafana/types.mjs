@@ -1,10 +1,11 @@
 // Compares dashboards (files) with Grafana's own types, those of each panel's options included. Prints each difference.
 import fs from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import Ajv from 'ajv';
 import { createGenerator } from 'ts-json-schema-generator';
 
-const here = import.meta.dirname;
+const here = path.dirname(fileURLToPath(import.meta.url));
 const raw = path.join(here, 'node_modules/@grafana/schema/dist/types/raw');
 const cache = path.join(here, 'node_modules/.cache');
 // Fields of the Prometheus data source, which those types do not know.

@@ -19,7 +19,7 @@ const VERSIONS = {
   12: { data: 'data-12', source: '12.4.0', sourceData: 'data-12' },
   13: { data: 'data-13', source: '13.2.3', sourceData: 'data-13' },
 };
-// Editors, completion, maps and usage statistics take no part in a query, and their packages are not installed.
+// Editors, completion, maps and usage statistics take no part in a query, and most of their packages are not installed.
 const UNUSED = /^(ol|prismjs|react-use|@grafana\/ui)($|\/)|\/(components|querybuilder)\/|\/(add_label_to_query|modify_query|language_provider|query_hints|metric_find_query|tracking)\./;
 
 // Unpacks the data source without its dependencies, which would be all of Grafana's user interface.
