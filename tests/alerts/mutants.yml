@@ -463,7 +463,7 @@
    new: ""}
 - {rule: RedisReplicaListWrong, name: only where it is said how many there should be,
    old: "\n            and on (master_name) redis_sentinel_expected_replicas", new: ""}
-- {rule: RedisReplicaListWrong, name: ghosts hide unknown ones, old: "          or\n", new: "          or on (master_name)\n"}
+- {rule: RedisReplicaListWrong, name: ghosts hide unknown ones, old: or label_replace, new: or on (master_name) label_replace}
 - {rule: RedisReplicaListWrong, name: for too short, old: "for: 10m", new: "for: 9m"}
 - {rule: RedisReplicationLoop, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisReplicationLoop, name: no freshness guard,
