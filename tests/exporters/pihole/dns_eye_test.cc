@@ -186,6 +186,9 @@ TEST(PiholeDnsEye, SilenceIsAFailureOfWhatIsMandatoryOverTcp) {
   EXPECT_TRUE(up(0)) << watch.Page();
 }
 
+// The first label is too long for DNS, so the C library fails without a query to the host's resolver.
+const std::string kUnknownName = std::string(64, 'x') + ".no-such-name.invalid";
+
 // 127.1 is a name to us, and the C library finds 127.0.0.1 under it without asking anybody.
 TEST(PiholeDnsEye, AsksAServerThatIsGivenByName) {
   FakePihole fake;
@@ -193,7 +196,7 @@ TEST(PiholeDnsEye, AsksAServerThatIsGivenByName) {
   DnsLook look = watch.Ask(0);
   EXPECT_TRUE(look.status.ok()) << look.status;
   for (auto& seen : look.probes) EXPECT_EQ(ProbeOutcomeName(seen.outcome), "passed") << seen.probe;
-  DnsWatch nowhere("no-such-name.invalid:53");
+  DnsWatch nowhere(kUnknownName + ":53");
   look = nowhere.Ask(0);
   EXPECT_FALSE(look.status.ok());
   EXPECT_NE(look.status.message().find("no-such-name.invalid"), std::string::npos) << look.status;
@@ -232,7 +235,7 @@ TEST(PiholeDnsEye, NoRouteFromHereIsNoFaultOfThePihole) {
 }
 
 TEST(PiholeDnsEye, ANameThatNobodyKnowsIsNoFaultOfThePihole) {
-  DnsWatch watch("no-such-name.invalid:53");
+  DnsWatch watch(kUnknownName + ":53");
   for (int i = 0; i < 3; ++i) watch.Look();
   EXPECT_EQ(watch.Page().find("\nha_service_up"), std::string::npos);
   EXPECT_EQ(watch.State(), "");
