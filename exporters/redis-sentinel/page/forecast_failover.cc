@@ -61,9 +61,10 @@ std::optional<double> FailoverLoss(const Scenario& scenario, const NodeNames& ca
 }
 
 // Adds a failed precondition `name`. An operator can still restore the service if a replica remains.
-void FailWithoutFailover(const Scenario& scenario, std::string_view name, const std::string& reason, Checklist& list) {
+void FailWithoutFailover(const Scenario& scenario, std::string_view name, const std::string& reason, Checklist& list,
+                         std::string_view verdict = "There is no automatic failover") {
   const NodeNames replicas = RemainingReplicas(scenario);
-  const std::string evidence = "There is no automatic failover: " + reason + ". ";
+  const std::string evidence = std::string(verdict) + ": " + reason + ". ";
   if (replicas.empty())
     return list.Failed(name, evidence + "No replica is known to be connected.", scenario.ViewsPolled());
   list.Failed(name, evidence + "Promote " + *replicas.begin() + " manually.", scenario.ViewsPolled(), After::kByHand);
@@ -106,6 +107,18 @@ bool CheckVotingRights(const Scenario& scenario, int needed, Checklist& list) {
   else
     FailWithoutFailover(scenario, "voting_rights", denial, list);
   return voters >= needed;
+}
+
+// A remaining Sentinel that has no replica to promote, although another has. The election then decides the outcome.
+std::optional<std::string> OddSentinelWithoutReplica(const Scenario& scenario) {
+  const auto views = scenario.RemainingViews();
+  const auto has_replica = [&](auto* original) {
+    const MasterView view = CorrectedView(scenario.set, *original, scenario.failed);
+    return ToBePromoted(view.replicas, view.master) != nullptr;
+  };
+  const auto lacking = std::ranges::find_if_not(views, has_replica);
+  if (lacking == views.end() || std::ranges::none_of(views, has_replica)) return std::nullopt;
+  return (*lacking)->sentinel;
 }
 
 // Returns whether the remaining Sentinels would promote a replica without delay.
@@ -155,6 +168,10 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
     list.Unknown("sentinel_quorum", "The failover would be delayed: " + reason + ".", "Wait until that has ended.");
   } else if (obstacle == &kUnsyncedReplica) {
     list.Failed("candidate", Capitalised(reason) + ".", scenario.ViewsPolled());
+  } else if (const auto sentinel = OddSentinelWithoutReplica(scenario); sentinel && obstacle == &kNoEligibleReplica) {
+    FailWithoutFailover(scenario, "candidate",
+                        "it has no replica to promote, as for 10 s after SENTINEL RESET or with a wrong auth-pass",
+                        list, "The failover is aborted if Sentinel " + *sentinel + " is elected");
   } else {
     FailWithoutFailover(scenario, obstacle == &kNoEligibleReplica ? "candidate" : "sentinel_quorum",
                         quorum.reachable == 0 ? "no Sentinel remains" : reason, list);

@@ -24,7 +24,7 @@ struct Hosts {
   std::map<std::string, Info> info = {{k1, MasterInfo()}, {k2, ReplicaInfo()}, {k3, ReplicaInfo()}};
   std::optional<NodeSettings> settings = NodeSettings{0, true, true, false, 0, 10};
   std::function<void(MasterView&)> adjust = [](auto&) {};
-  std::set<std::string> in_tilt, set_to_crash;
+  std::set<std::string> in_tilt, set_to_crash, just_reset;
   std::map<std::string, SentinelRights> peer_rights;  // By Sentinel.
   std::map<std::string, ServerProperties> config;     // What CONFIG GET returns on each node.
   std::optional<Info> behind_route;
@@ -58,6 +58,10 @@ struct Hosts {
         poll.info->tilt = in_tilt.contains(poll.sentinel);
         poll.info->simulated_failures = set_to_crash.contains(poll.sentinel);
         if (peer_rights.contains(poll.sentinel)) poll.peer_rights = peer_rights.at(poll.sentinel);
+        if (just_reset.contains(poll.sentinel)) {
+          poll.views[0].replicas.clear();
+          poll.views[0].master.replicas = 0;
+        }
         adjust(poll.views[0]);
         Step(d, {e});
       }
@@ -497,6 +501,19 @@ TEST(RedisForecast, EveryReplicaThatMayBeChosenMustBeVerified) {
   Hosts copying;
   copying.info[k2].sync_in_progress = copying.info[k3].sync_in_progress = true;
   EXPECT_EQ(copying.Answer(k1), "candidate failed");
+}
+
+TEST(RedisForecast, NamesTheSentinelThatWouldAbortTheFailover) {
+  Hosts hosts;
+  hosts.just_reset = {kS2};
+  EXPECT_EQ(hosts.Answer(k1), "candidate failed");
+  EXPECT_EQ(hosts.Without(k1).after, After::kByHand);
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("if Sentinel " + kS2 + " is elected"));
+  // If only the node fails, enough Sentinels have a replica, but the other one can still win the election.
+  EXPECT_EQ(hosts.Without(k1, "part").after, After::kUnknown);
+  EXPECT_THAT(hosts.Without(k1, "part").why, testing::HasSubstr(kS2));
+  hosts.just_reset = {kS2, kS3};
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("no replica is eligible"));
 }
 
 TEST(RedisForecast, AfterADisklessLoadOnlyANewerSnapshotCounts) {
