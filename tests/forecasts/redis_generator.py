@@ -4,6 +4,7 @@ import random
 import signal
 import time
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Callable, Sequence
 
 import whatif
@@ -221,6 +222,16 @@ def client_with_old_writes(redis: RedisDeployment, **options: bool) -> Client:
     return client
 
 
+def favour_sentinel_without_replicas(sentinels: Sequence[Machine], down_after_seconds: float) -> None:
+    """Lets a Sentinel that was just reset win the election. It then aborts the failover, which otherwise happens by chance."""
+    listed = {machine: ask_sentinel(machine, "REPLICAS", NAME) for machine in sentinels}
+    if all(listed.values()):
+        return
+    for machine, replicas in listed.items():
+        option = ("down-after-milliseconds", round(1000 * (down_after_seconds + 2))) if replicas else ("quorum", 1)
+        ask_sentinel(machine, "SET", NAME, *option)
+
+
 def build(rng: random.Random, network: Network) -> Setup:
     (topology,) = rng.choices(list(TOPOLOGIES), TOPOLOGY_WEIGHTS)
     machines = {number: network.machine(f"host{number}") for number in sorted(set(sum(TOPOLOGIES[topology], ())))}
@@ -277,7 +288,11 @@ def build(rng: random.Random, network: Network) -> Setup:
     waits = state in (replica_host_rebooted, sentinel_reset) and rng.random() < 0.7
     words += ["with --wait"] * waits
     # A former master is demoted about 11 s after its return, and min-replicas-max-lag is at most 10 s.
-    return Setup(", ".join(words), rng.choice((target.name, target.address)), [target], [exporter], client,
-                 watch_seconds=15, rto_seconds=rto, rpo_seconds=rpo, wait_seconds=20 * waits,
-                 reboot_seconds=reboot_seconds,
-                 fully_configured=access != "no keys" and (drilled or not needs_drill or target is not master))
+    setup = Setup(", ".join(words), rng.choice((target.name, target.address)), [target], [exporter], client,
+                  watch_seconds=15, rto_seconds=rto, rpo_seconds=rpo, wait_seconds=20 * waits,
+                  reboot_seconds=reboot_seconds,
+                  fully_configured=access != "no keys" and (drilled or not needs_drill or target is not master))
+    if state is sentinel_reset:
+        survivors = [machine for machine in sentinels if machine is not target]
+        setup.before_failure = partial(favour_sentinel_without_replicas, survivors, down_after)
+    return setup

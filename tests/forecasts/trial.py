@@ -32,6 +32,7 @@ class Setup:
     fully_configured: bool = True  # Whether the exporters have every key and right that their manuals ask for.
     wait_seconds: int = 0  # For `whatif --wait`.
     reboot_seconds: Sequence[float] = (1, 3, 8, 15)  # A quick reboot keeps the victims off for one of these.
+    before_failure: Callable[[], None] = lambda: None  # Runs after `whatif`, and makes chance take its worst course.
 
 
 @dataclass
@@ -98,6 +99,7 @@ def conduct(network: Network, kind: str, seed: int, failure: str) -> Outcome:
     """KIND_generator.py has the function build(rng, network), which returns a Setup."""
     setup = importlib.import_module(kind + "_generator").build(random.Random(f"{kind} {seed}"), network)
     answer = whatif.ask(network, setup.exporters, setup.target, setup.wait_seconds)
+    setup.before_failure()
     began = time.monotonic()
     failure = cause(failure, setup, random.Random(f"reboot {kind} {seed}"))
     seconds, lost_seconds, harm = watch(setup, began)
