@@ -23,6 +23,8 @@ bool IsLogicalOnSuccessor(Value, Value successor) { return successor == "logical
 bool IsNotLatestOnSuccessor(Value, Value successor) { return successor != "latest"; }
 bool IsHigherOnSuccessor(Value leader, Value successor) { return Amount(successor) > Amount(leader); }
 bool IsLowerOnSuccessor(Value leader, Value successor) { return Amount(successor) < Amount(leader); }
+// The factor is beyond what the size of a machine explains.
+bool IsFarHigherOnSuccessor(Value leader, Value successor) { return Amount(successor) > 64 * Amount(leader); }
 // A timeout of 0 is off.
 bool IsLongerOnSuccessor(Value leader, Value successor) {
   return Amount(successor) == 0 || (Amount(leader) > 0 && IsHigherOnSuccessor(leader, successor));
@@ -101,6 +103,11 @@ const DifferenceRules kPostgresDifferences = {
              "track_*_timing|track_functions|stats_*|compute_query_id|update_process_title|pg_stat_statements.*|"
              "auto_explain.*",
              kHarmless},
+            // Each session may allocate these, so a standby that runs now has not shown that its memory suffices.
+            {"temp_buffers|work_mem|maintenance_work_mem|logical_decoding_work_mem|hash_mem_multiplier",
+             kUnjudged,
+             {},
+             IsFarHigherOnSuccessor},
             // Tuning for a machine of another size.
             {"shared_buffers|*shared_memory*|huge_page*|num_os_semaphores|*work_mem|*_buffers|hash_mem_multiplier|"
              "max_files_per_process|effective_*|*_io_concurrency|io_*|*_cost|*vacuum_cost_*|max_parallel_*|"

@@ -698,6 +698,10 @@ TEST(PostgresForecast, EachCandidateIsComparedWithTheLeader) {
     std::string name, on_leader, on_standby, impact;
   };
   for (const Case& each : {Case{"shared_buffers", "9000 x 8kB", "100 x 8kB", "takes_over"},
+                           {"temp_buffers", "1024 x 8kB", "1073741823 x 8kB", "unknown"},
+                           {"work_mem", "4096kB", "262144kB", "takes_over"},
+                           {"work_mem", "4096kB", "4194304kB", "unknown"},
+                           {"work_mem", "4194304kB", "4096kB", "takes_over"},
                            {"version", "150018", "150019", "takes_over"},
                            {"max_connections", "100", "200", "takes_over"},
                            {"extension postgis", "", "3.3", "takes_over"},
