@@ -6,6 +6,7 @@
 
 #include "common/net/net.h"
 #include "common/system/errors.h"
+#include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/address.h"
 
 namespace {
@@ -154,9 +155,10 @@ absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Dead
       bool why = !reported.ok() && !absl::IsDeadlineExceeded(reply.status());
       if (why) return Named(name(), reported);
       // A server that speaks TLS alone hangs up on plain text, and does not say why.
-      const bool hung_up = is_new && results.empty() && reader_.held() == 0 && absl::IsUnavailable(reply.status());
+      const bool said_nothing = results.empty() && reader_.held() == 0 && ErrorReplyOf(reply.status()).empty();
+      const bool hung_up = is_new && said_nothing && absl::IsUnavailable(reply.status());
       if (!hung_up || options_.stream.tls || IsUnixSocket(host())) return reply.status();
-      return absl::UnavailableError(std::string(reply.status().message()) + " (does this port require TLS?)");
+      return Reworded(reply.status(), std::string(reply.status().message()) + " (does this port require TLS?)");
     }
     if (reply->type == Reply::kError) results.push_back(ErrorOf(reply->text));
     else results.push_back(*std::move(reply));

@@ -163,6 +163,24 @@ TEST(Connection, WhatTheServerSaysLastIsTheReason) {
   }
 }
 
+// The verdict reads the reply, not the message, and a server that replies needs no TLS.
+TEST(Connection, AReplyThatEndsANewSessionStaysWithTheError) {
+  for (std::string reply : {"ERR max number of clients reached", "DENIED Redis is in protected mode"}) {
+    for (std::string password : {"", "hunter2"}) {
+      Peer peer([&](const Socket& s) {
+        Say(s, "-" + reply + "\r\n");
+        shutdown(s.fd(), SHUT_WR);
+        AwaitClose(s);
+      });
+      RedisConnectionOptions options = To(peer);
+      options.password.value = password;
+      const absl::Status error = RedisConnection(options).Run(kInfo, Deadline::In(5s)).status();
+      EXPECT_EQ(ErrorReplyOf(error), reply);
+      EXPECT_EQ(error.message().find("TLS"), std::string::npos) << error;
+    }
+  }
+}
+
 // The server leaves with our question unread, so that the kernel resets the connection.
 TEST(Connection, TheReasonSurvivesAReset) {
   Peer peer([](const Socket& s) {
