@@ -4,6 +4,7 @@
 
 #include "common/endpoint/host_port.h"
 #include "common/json.h"
+#include "common/system/network_fault.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 #include "common/verdict/words.h"
@@ -85,7 +86,7 @@ absl::Status WithProxyNotice(const absl::Status& error) {
   const std::string variables = UnusedProxyVariables();
   const bool is_unreachable = absl::IsUnavailable(error) || absl::IsDeadlineExceeded(error);
   if (variables.empty() || !is_unreachable) return error;
-  return {error.code(), std::string(error.message()) + "; sentinelctl uses no proxy, and ignores " + variables};
+  return Reworded(error, std::string(error.message()) + "; sentinelctl uses no proxy, and ignores " + variables);
 }
 
 // Prometheus explains an error in a JSON field.

@@ -6,6 +6,7 @@
 
 #include <mutex>
 
+#include "common/system/errors.h"
 #include "exporters/sentinelctl/command.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
@@ -118,6 +119,15 @@ TEST_F(Client, MentionsUnusedProxyVariablesIfTheServerIsUnreachable) {
   const std::string error = Get(closed);
   unsetenv("all_proxy");
   EXPECT_THAT(error, testing::AllOf(HasSubstr("all_proxy"), Not(HasSubstr("secret"))));
+}
+
+// `status` skips a default exporter whose port is closed.
+TEST_F(Client, AClosedPortIsRecognisedDespiteProxyVariables) {
+  const std::string closed = Server(kOk).Url();
+  setenv("all_proxy", "http://127.0.0.1:1", 1);
+  const absl::Status error = Fetch({}, {.url = closed}, Deadline::In(5s)).status();
+  unsetenv("all_proxy");
+  EXPECT_TRUE(IsRefused(error)) << error;
 }
 
 TEST_F(Client, SendsANetrcEntryOnlyToItsHost) {
