@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/utf8.h"
+#include "exporters/postgres-ha/verdict/haproxy_members.h"
 
 namespace {
 
@@ -98,14 +99,10 @@ struct ServerRow {
   }
 };
 
-// By the first word of its status, as "UP 2/3"; unknown for one that we do not know.
 Tri TakesSessions(std::string_view status) {
-  if (status == "no check") return true;
-  const std::string_view word = status.substr(0, status.find(' '));
-  if (word == "UP") return true;
-  for (auto* closed : {"DOWN", "MAINT", "DRAIN", "NOLB"})
-    if (word == closed) return false;
-  return Tri();
+  const std::string_view state = HaproxyStateOf(status);
+  if (state.empty()) return Tri();
+  return state == "up" || state == "going_down" || state == "no_check";
 }
 
 Tri Declined(std::string_view check, std::string_view code) {
@@ -122,7 +119,7 @@ HaproxyServer ToServer(const ServerRow& row) {
   s.status = row["status"];
   // Without weight it gets no sessions: drained by another name, which HAProxy goes on calling UP.
   s.weightless = row["weight"] == "0";
-  if (s.weightless && s.status.starts_with("UP")) s.status = "DRAIN";
+  if (s.weightless && TakesSessions(s.status).IsYes()) s.status = "DRAIN";
   s.up = TakesSessions(s.status);
   // What says that it takes none all the same.
   for (auto* column : {"weight", "bck"})

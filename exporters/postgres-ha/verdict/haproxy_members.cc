@@ -39,14 +39,14 @@ Members::const_iterator MemberOf(const HaproxyServer& server, const std::string&
 }
 
 std::string_view HaproxyStateOf(std::string_view status) {
-  bool changing = status.find('/') != status.npos;
-  if (status.starts_with("UP")) return changing ? "going_down" : "up";
-  if (status.starts_with("DOWN")) return changing ? "going_up" : "down";
-  for (auto [text, state] : {std::pair<std::string_view, std::string_view>{"MAINT", "maint"},
-                             {"DRAIN", "drain"},
-                             {"NOLB", "nolb"},
-                             {"no check", "no_check"}})
-    if (status.starts_with(text)) return state;
+  if (status == "no check") return "no_check";
+  const std::string_view word = status.substr(0, status.find(' '));
+  const bool changing = status.find('/') != status.npos;
+  if (word == "UP") return changing ? "going_down" : "up";
+  if (word == "DOWN") return changing ? "going_up" : "down";
+  if (word == "MAINT") return "maint";
+  if (word == "DRAIN") return "drain";
+  if (word == "NOLB") return "nolb";
   return "";
 }
 

@@ -101,7 +101,13 @@ INSTANTIATE_TEST_SUITE_P(
                     Status{"DRAIN 1/3", "drain", false}, Status{"DRAIN (agent)", "drain", false},
                     Status{"NOLB", "nolb", false}, Status{"NOLB 1/3", "nolb", false},
                     Status{"no check", "no_check", true}, Status{"", "", {}},
-                    Status{"up", "", {}}, Status{"OPEN", "", {}}));
+                    Status{"up", "", {}}, Status{"OPEN", "", {}},
+                    Status{"UPGRADING", "", {}}, Status{"no checks", "", {}}));
+
+TEST(HaproxyStats, AServerWithoutWeightTakesNoSessionsEvenIfItIsNotChecked) {
+  EXPECT_TRUE(One("no check,0", "status,weight").up.IsNo());
+  EXPECT_TRUE(One("no check,1", "status,weight").up.IsYes());
+}
 
 TEST(HaproxyStats, KnowsWhomPatroniDeclined) {
   EXPECT_TRUE(One("DOWN,L7STS,503", "status,check_status,check_code").declined.IsYes());

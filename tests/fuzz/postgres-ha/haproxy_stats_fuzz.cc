@@ -32,7 +32,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     Expect(!s.proxy.empty() && s.proxy.size() <= 128);
     std::string_view state = HaproxyStateOf(s.status);
     Expect(kStates.count(state) == 1);
-    Expect(s.up == (state == "up" || state == "going_down" || s.status == "no check"));
+    const bool is_open = state == "up" || state == "going_down" || state == "no_check";
+    if (s.spare)
+      Expect(s.up.IsNo());
+    else if (state.empty())
+      Expect(s.up.IsUnknown());
+    else if (is_open)
+      Expect(!s.up.IsNo() && !s.weightless);  // An unreadable weight makes it unknown.
+    else
+      Expect(s.up.IsNo());
     Expect(s.last_change_seconds.value_or(0) >= 0 && s.last_change_seconds.value_or(0) <= 1e9);
   }
   return 0;
