@@ -125,7 +125,7 @@ def pg_successor_second_addresses(scene: Scene) -> None:
                                         "etcd": {"endpoints": [f"http://{back}:2379"]}}
     watch(scene, cluster, entry)
     expect(scene, "unknown", says="so HAProxy may run there", gone=leader.address)
-    expect(scene, "unknown", says="Only 0 of 1 voting servers", gone=standby.address)
+    expect(scene, "unknown", says="known to remain: only 0 of 1", gone=standby.address)
 
 
 @setup(up=1, seconds=0)
