@@ -266,7 +266,7 @@ absl::StatusOr<std::unique_ptr<HttpHandle>> HttpHandle::For(const HttpUrl& url,
   const std::string& name = proxy ? proxy->address.host : url.name;
   const std::string port = proxy ? std::to_string(proxy->address.port) : url.port;
   const std::vector<std::string>& known = proxy ? url.proxy_addresses : url.addresses;
-  auto addresses = known.empty() ? Resolve(proxy ? name : url.host, deadline) : known;
+  auto addresses = known.empty() ? ResolveRoutable(proxy ? name : url.host, deadline) : known;
   if (!addresses.ok()) return addresses.status();
   std::string entry = ResolveEntry(name, port, *addresses);
   std::sort(addresses->begin(), addresses->end());  // the order alone means nothing

@@ -65,7 +65,7 @@ absl::StatusOr<Socket> ConnectTo(const std::string& address, int port, const Dea
 }  // namespace
 
 absl::StatusOr<Socket> Dial(const std::string& host, int port, const Deadline& deadline) {
-  auto addresses = Resolve(host, deadline);
+  auto addresses = ResolveRoutable(host, deadline);
   if (!addresses.ok()) return addresses.status();
   std::string errors;
   NetworkFault fault = NetworkFault::kNone;  // Of the last error in the message.

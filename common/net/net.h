@@ -22,6 +22,10 @@
 // fails temporarily the last good one goes on serving, however old. 1,024 names are kept.
 absl::StatusOr<std::vector<std::string>> Resolve(const std::string& host, const Deadline& deadline);
 
+// The same for a client that connects. Addresses that this machine has no route to are left out, unless no other
+// remains. Their local error would otherwise hide why the others fail, as with a name that also has an IPv6 address.
+absl::StatusOr<std::vector<std::string>> ResolveRoutable(const std::string& host, const Deadline& deadline);
+
 // An address of this name did not work, or led to a wrong server: it may be of yesterday, as that of a container that
 // was started again. Then the name is asked anew, every 200 ms at first and every 2 s through a trouble that lasts.
 void InvalidateAddress(const std::string& host);

@@ -296,7 +296,9 @@ bool HasRouteTo(const std::string& address) {
   if (v6) inet_pton(AF_INET6, address.c_str(), &to6.sin6_addr);
   else inet_pton(AF_INET, address.c_str(), &to4.sin_addr);
   const sockaddr* to = v6 ? reinterpret_cast<sockaddr*>(&to6) : reinterpret_cast<sockaddr*>(&to4);
-  return connect(s.fd(), to, v6 ? sizeof to6 : sizeof to4) == 0 || (errno != ENETUNREACH && errno != EAFNOSUPPORT);
+  if (connect(s.fd(), to, v6 ? sizeof to6 : sizeof to4) == 0) return true;
+  // EADDRNOTAVAIL is the error where IPv6 is disabled, as in many containers.
+  return errno != ENETUNREACH && errno != EAFNOSUPPORT && errno != EADDRNOTAVAIL;
 }
 
 }  // namespace
@@ -371,6 +373,14 @@ absl::StatusOr<Addresses> ResolveFor(bool visitor, const std::string& host, cons
 
 absl::StatusOr<Addresses> Resolve(const std::string& host, const Deadline& deadline) {
   return ResolveFor(false, host, deadline);
+}
+
+absl::StatusOr<Addresses> ResolveRoutable(const std::string& host, const Deadline& deadline) {
+  auto all = Resolve(host, deadline);
+  if (!all.ok() || all->size() == 1) return all;
+  Addresses routable;
+  std::ranges::copy_if(*all, std::back_inserter(routable), HasRouteTo);
+  return routable.empty() ? *all : routable;
 }
 
 absl::StatusOr<Addresses> ResolveAsVisitor(const std::string& host, const Deadline& deadline) {

@@ -306,6 +306,12 @@ ISOLATED_TEST(HttpClientIsolated, TheNameIsOurs) {
   CHECK_THAT(Clock::now() - begin < 1500ms);
 }
 
+ISOLATED_TEST(HttpClientIsolated, AnAddressWithoutARouteDoesNotHideARefusal) {
+  std::ofstream("/etc/hosts") << "127.0.0.1 both\n203.0.113.1 both\n";
+  const int closed = Listen("127.0.0.1", 0, 8).port;
+  CHECK_THAT(IsRefused(HttpClient().Get("http://both:" + std::to_string(closed) + "/", Deadline::In(20s)).status()));
+}
+
 ISOLATED_TEST(HttpClientIsolated, OurOwnLackOfDescriptorsIsNotTheTargetsFault) {
   Listener listener = Listen("127.0.0.1", 0, 8);
   std::string url = "http://127.0.0.1:" + std::to_string(listener.port) + "/";

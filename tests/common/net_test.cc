@@ -188,6 +188,21 @@ ISOLATED_TEST(DialIsolated, ADeadFirstAddressLeavesTimeForTheNext) {
   CHECK_THAT(Clock::now() - begin < 1900ms);
 }
 
+// Many machines have no route to the IPv6 address of a name that has both kinds.
+ISOLATED_TEST(DialIsolated, AnAddressWithoutARouteDoesNotHideTheFaultOfAnother) {
+  std::ofstream("/etc/hosts") << "127.0.0.1 both\n203.0.113.1 both neither\n203.0.113.2 neither\n";
+  const auto addresses = Resolve("both", Deadline::In(20s));
+  CHECK_THAT(addresses.ok() && addresses->size() == 2);
+  const int closed = Listen("127.0.0.1", 0, 8).port;
+  CHECK_THAT(IsRefused(Dial("both", closed, Deadline::In(20s)).status()));
+  CHECK_THAT(IsWithoutRoute(Dial("neither", closed, Deadline::In(20s)).status()));
+
+  const Listener silent = Listen("127.0.0.1", 0, 0);
+  const auto filling = Fill("127.0.0.1", silent.port);
+  const absl::Status timed_out = Dial("both", silent.port, Deadline::In(1s)).status();
+  CHECK_THAT(!timed_out.ok() && !IsWithoutRoute(timed_out));
+}
+
 ISOLATED_TEST(DialIsolated, NeverTalksToItself) {
   // Two ports are left to choose a source from, and one is the target.
   std::ofstream("/proc/sys/net/ipv4/ip_local_port_range") << "40000 40001";

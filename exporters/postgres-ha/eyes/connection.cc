@@ -204,7 +204,7 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
     return absl::InvalidArgumentError(why);
   }
   if (!o.host.empty() && o.host[0] != '/') {
-    auto addresses = Resolve(o.host, deadline);
+    auto addresses = ResolveRoutable(o.host, deadline);
     if (!addresses.ok()) {
       answer_ = absl::IsDeadlineExceeded(addresses.status())    ? Answer::kTimeout
                 : absl::IsResourceExhausted(addresses.status()) ? Answer::kLocalError

@@ -164,4 +164,16 @@ ISOLATED_TEST(AnchorEyeIsolated, ReachesAnAnchorThatAcceptsOrRefuses) {
   CHECK_THAT(!reaches({"192.0.2.1", open.port}));  // The test's network has no route there.
 }
 
+// An attempt at the address without a route would count as the exporter's own failure, and interrupt the outage.
+ISOLATED_TEST(PostgresConnectionIsolated, AnAddressWithoutARouteGetsNoTurn) {
+  WriteText("/etc/hosts", "127.0.0.1 both\n203.0.113.1 both\n");
+  ConnectionOptions options;
+  options.host = "both";
+  options.port = Listen("127.0.0.1", 0, 1).port;
+  Connection connection(options);
+  CHECK_THAT(!connection.Open(Deadline::In(20s)).ok());
+  CHECK_THAT(MetBy(connection.answer()) == PollOutcome::kClosed);
+  CHECK_THAT(connection.addresses() == 1);
+}
+
 }  // namespace connection_test
