@@ -20,12 +20,17 @@ void Expect(bool holds) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  auto servers = ParseHaproxyStats({reinterpret_cast<const char*>(data), size});
+  const std::string_view csv(reinterpret_cast<const char*>(data), size);
+  auto servers = ParseHaproxyStats(csv);
   if (!servers.ok()) {
     Expect(absl::IsDataLoss(servers.status()) && servers.status().message().size() < 200);
     return 0;
   }
   Expect(servers->size() <= 256);
+  // An unreadable value in one of these columns makes an open server unknown. Quotes may occur within a column's name.
+  std::string unquoted(csv);
+  std::erase(unquoted, '"');
+  const bool may_be_unknown = unquoted.find("weight") != unquoted.npos || unquoted.find("bck") != unquoted.npos;
   std::set<std::pair<std::string, std::string>> names;
   for (auto& s : *servers) {
     Expect(names.insert({s.proxy, s.server}).second);  // a series twice would cost the whole page
@@ -38,7 +43,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     else if (state.empty())
       Expect(s.up.IsUnknown());
     else if (is_open)
-      Expect(!s.up.IsNo() && !s.weightless);  // An unreadable weight makes it unknown.
+      Expect(!s.weightless && (s.up.IsYes() || (s.up.IsUnknown() && may_be_unknown)));
     else
       Expect(s.up.IsNo());
     Expect(s.last_change_seconds.value_or(0) >= 0 && s.last_change_seconds.value_or(0) <= 1e9);
