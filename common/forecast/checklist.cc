@@ -109,7 +109,7 @@ Forecast Checklist::Conclude(Forecast forecast, const ForecastBasis& basis) && {
     forecast.why = unknown->evidence;
     forecast.remedy = unknown->remedy;
   } else {
-    forecast.after = *expected_;
+    forecast.after = expected_.value();
     forecast.why = std::move(summary_);
   }
   forecast.preconditions = std::move(entries_);
@@ -118,8 +118,9 @@ Forecast Checklist::Conclude(Forecast forecast, const ForecastBasis& basis) && {
   forecast.assumptions = std::move(assumptions_);
   for (const std::string& name : successors_) {
     const auto last = basis.took_over_unix_seconds.find(name);
-    forecast.successors.push_back({name});
-    if (last != basis.took_over_unix_seconds.end()) forecast.successors.back().took_over_unix_seconds = last->second;
+    auto& successor = forecast.successors.emplace_back();
+    successor.name = name;
+    if (last != basis.took_over_unix_seconds.end()) successor.took_over_unix_seconds = last->second;
   }
 
   if (forecast.after == After::kWorks)

@@ -14,7 +14,7 @@ void ShowDifferences(std::string_view service, std::string_view scope, const std
                      Samples& out) {
   for (const ServerComparison& comparison : comparisons)
     for (std::size_t i = 0; i < comparison.differences.size() && i < kShownDifferences; ++i) {
-      const Difference& difference = comparison.differences[i];
+      const Difference& difference = comparison.differences.at(i);
       out.Add(kDifference,
               {service, scope, comparison.successor, difference.name, EffectName(difference.effect),
                difference.active_value, difference.successor_value},

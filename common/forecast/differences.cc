@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/guarded.h"
+#include "common/system/internal_error.h"
 #include "common/text/quantity.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
@@ -26,14 +27,14 @@ Guarded<std::vector<std::string>>& AcceptedPatterns() {
 bool MatchesGlob(std::string_view glob, std::string_view text) {
   const std::vector<std::string_view> pieces = Split(glob, '*');
   if (pieces.size() == 1) return glob == text;
-  if (!text.starts_with(pieces.front())) return false;
-  text.remove_prefix(pieces.front().size());
+  if (!text.starts_with(pieces.at(0))) return false;
+  text.remove_prefix(pieces.at(0).size());
   for (std::size_t i = 1; i + 1 < pieces.size(); ++i) {
-    const std::size_t at = text.find(pieces[i]);
+    const std::size_t at = text.find(pieces.at(i));
     if (at == text.npos) return false;
-    text.remove_prefix(at + pieces[i].size());
+    text.remove_prefix(at + pieces.at(i).size());
   }
-  return text.ends_with(pieces.back());
+  return text.ends_with(LastOf(pieces));
 }
 
 // Ignores the letter case.
@@ -137,7 +138,7 @@ ServerComparison CompareServers(const ComparedServer& active, const ComparedServ
 void CheckDifferences(const ServerComparison& comparison, Checklist& list, After if_breaking) {
   if (const auto accepted = NamesWithEffect(comparison, DifferenceEffect::kAccepted); !accepted.empty())
     list.Assume("The accepted differences of " + comparison.successor + " do no harm: " + Joined(accepted) + ".");
-  const Difference* worst = comparison.differences.empty() ? nullptr : &comparison.differences.front();
+  const Difference* worst = comparison.differences.empty() ? nullptr : &comparison.differences.at(0);
   if (worst == nullptr || worst->effect == DifferenceEffect::kAccepted) {
     list.Met(kAlike, comparison.successor + " differs from " + comparison.active + " in nothing that matters.",
              comparison.observed);
@@ -165,7 +166,7 @@ void AddDifferencesTable(const std::vector<ServerComparison>& comparisons, Repor
     const std::size_t shown = std::min(comparison.differences.size(), kShownDifferences);
     omitted += comparison.differences.size() - shown;
     for (std::size_t i = 0; i < shown; ++i) {
-      const Difference& difference = comparison.differences[i];
+      const Difference& difference = comparison.differences.at(i);
       table.rows.push_back({{difference.name},
                             {difference.active_value, false, "on " + comparison.active},
                             {difference.successor_value, false, "on " + comparison.successor},

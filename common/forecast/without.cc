@@ -44,9 +44,9 @@ FailureScenario ScenarioOf(const Service& service, std::string_view by, const st
     forecast.switchover = part->switchover;
   }
   if (by == "part") {
-    forecast.machine = parts.front()->machine;
-    forecast.role = parts.front()->role;
-    forecast.healthy = parts.front()->healthy;
+    forecast.machine = parts.at(0)->machine;
+    forecast.role = parts.at(0)->role;
+    forecast.healthy = parts.at(0)->healthy;
   }
   return scenario;
 }

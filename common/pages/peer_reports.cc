@@ -45,7 +45,8 @@ ReportCard CardIn(JsonView value) {
   for (Grade grade : {Grade::kGood, Grade::kWarn, Grade::kDown})
     if (value["grade"].String() == GradeName(grade)) card.grade = grade;
   for (JsonView row : value["rows"].Items())
-    if (const auto cells = row.Items(); cells.size() == 2) card.rows.emplace_back(TextOf(cells[0]), TextOf(cells[1]));
+    if (const auto cells = row.Items(); cells.size() == 2)
+      card.rows.emplace_back(TextOf(cells.at(0)), TextOf(cells.at(1)));
   return card;
 }
 

@@ -64,7 +64,7 @@ std::string EventHtml(const Story& story, const Now& now) {
 std::string EventsHtml(const Report& report, const Now& now) {
   std::string shown, collapsed;
   for (std::size_t i = 0; i < report.events.size(); ++i)
-    (i < kEventsShown ? shown : collapsed) += EventHtml(report.events[i], now);
+    (i < kEventsShown ? shown : collapsed) += EventHtml(report.events.at(i), now);
   std::string out = "<ul>" + shown + "</ul>";
   if (!collapsed.empty())
     out += "<details id=\"more events " + TextHtml(report.name) + "\">" +
@@ -103,12 +103,12 @@ bool Good(const Report& report) { return report.now.grade == Grade::kGood && rep
 // Returns the indexes of the reports, from those that are down to those that would survive the next failure.
 std::vector<std::size_t> WorstFirst(const std::vector<Report>& reports) {
   auto rank = [&](std::size_t i) {
-    const Grade now = reports[i].now.grade;
+    const Grade now = reports.at(i).now.grade;
     return std::pair(now == Grade::kDown      ? 0
                      : now == Grade::kUnknown ? 1
                      : now == Grade::kWarn    ? 2
                                               : 3,
-                     reports[i].next.grade == Grade::kGood);
+                     reports.at(i).next.grade == Grade::kGood);
   };
   std::vector<std::size_t> order(reports.size());
   std::iota(order.begin(), order.end(), 0);
@@ -133,15 +133,15 @@ void NameFailedMachine(const std::vector<Report>& reports, const Report& worst, 
 
 // Summarises several reports: a headline card, and then a line for each. A short list keeps its order.
 std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<std::size_t>& worst_first) {
-  const Report& worst = reports[worst_first[0]];
+  const Report& worst = reports.at(worst_first.at(0));
   ReportCard summary = worst.now;
   std::vector<std::string> weak, unsure, others;
   bool all_down = true;  // Whether every unhealthy service is down.
   const bool exceptions = std::any_of(reports.begin(), reports.end(), HasExceptions);
   std::vector<HtmlItem> lines;
   for (std::size_t line = 0; line < reports.size(); ++line) {
-    const std::size_t i = reports.size() > kItemsShown ? worst_first[line] : line;
-    const Report& report = reports[i];
+    const std::size_t i = reports.size() > kItemsShown ? worst_first.at(line) : line;
+    const Report& report = reports.at(i);
     const bool works = report.now.grade == Grade::kGood, survives = report.next.grade == Grade::kGood;
     if (works && !survives) (IsUnsure(report) ? unsure : weak).push_back(report.name);
     const bool down = report.now.grade == Grade::kDown;  // It has nothing more to lose.
@@ -176,18 +176,18 @@ std::string SummaryHtml(const std::vector<Report>& reports, const std::vector<st
 // Healthy reports are collapsed, and many of them share one section. The card of the worst one heads the page.
 std::string ReportsHtml(const std::vector<Report>& reports, const std::vector<std::size_t>& worst_first,
                         const Now& now) {
-  if (reports.size() == 1) return CardHtml(reports[0].now, "h1") + DetailsHtml(reports[0], now);
+  if (reports.size() == 1) return CardHtml(reports.at(0).now, "h1") + DetailsHtml(reports.at(0), now);
   const std::size_t opened = reports.size() > kItemsShown ? 1 : kReportsOpen;
   std::string shown, collapsed;
   std::size_t bad = 0;
   for (std::size_t i : worst_first) {
-    const Report& report = reports[i];
+    const Report& report = reports.at(i);
     if (!Good(report)) ++bad;
     (!Good(report) && bad <= kItemsShown ? shown : collapsed) +=
         absl::StrFormat("<details id=r%d%s><summary><b>%s</b> %s</summary>\n", i,
                         !Good(report) && bad <= opened ? " open" : "", TextHtml(report.name),
                         TextHtml(report.now.lead)) +
-        (i == worst_first[0] && report.now.grade != Grade::kGood ? "" : CardHtml(report.now, "h2")) +
+        (i == worst_first.at(0) && report.now.grade != Grade::kGood ? "" : CardHtml(report.now, "h2")) +
         DetailsHtml(report, now) + "</details>\n";
   }
   if (reports.size() > kItemsShown && !collapsed.empty())
@@ -245,7 +245,7 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
   static const std::vector<Report> kNothing = {{{Grade::kUnknown, "Nothing is monitored", "", {}, ""}, {}, {}, {}, {}}};
   const std::vector<Report>& shown = reports.empty() ? kNothing : reports;
   const std::vector<std::size_t> worst_first = WorstFirst(shown);
-  const ReportCard& first = shown[worst_first[0]].now;
+  const ReportCard& first = shown.at(worst_first.at(0)).now;
   std::string page = LivePageHead(first, paused) + "<body>\n<header>" + Tag("b", exporter.program) + "<span>UTC " +
                      TimeHtml(now.unix_seconds, now) + "</span>" +
                      (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/pages/html.h"
+#include "common/system/internal_error.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
 
@@ -25,7 +26,7 @@ Rows MergeEqualTexts(const Rows& rows) {
   for (auto& [heading, text] : rows) {
     const auto [position, is_new] = positions.emplace(text, by_text.size());
     if (is_new) by_text.push_back({text, {}});
-    by_text[position->second].second.push_back(heading);
+    by_text.at(position->second).second.push_back(heading);
   }
   Rows merged;
   for (auto& [text, names] : by_text) merged.emplace_back(Joined(names), text);
@@ -36,10 +37,10 @@ Rows MergeEqualTexts(const Rows& rows) {
 Rows JoinEqualHeadings(const Rows& rows) {
   Rows joined;
   for (auto& [heading, text] : rows) {
-    const bool continues = !joined.empty() && joined.back().first == heading &&
-                           joined.back().second.size() + text.size() < kMaxParagraphBytes;
+    const bool continues = !joined.empty() && LastOf(joined).first == heading &&
+                           LastOf(joined).second.size() + text.size() < kMaxParagraphBytes;
     if (continues)
-      joined.back().second += " " + text;
+      LastOf(joined).second += " " + text;
     else
       joined.emplace_back(heading, text);
   }
@@ -52,7 +53,7 @@ std::string RowsHtml(const Rows& all) {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (i == kItemsShown)
       out += "</dl>\n<details>" + Tag("summary", absl::StrFormat("%d more", rows.size() - i)) + "<dl>";
-    out += Tag("dt", rows[i].first) + Tag("dd", rows[i].second) + "\n";
+    out += Tag("dt", rows.at(i).first) + Tag("dd", rows.at(i).second) + "\n";
   }
   return out + (rows.empty() ? "" : "</dl>\n") + (rows.size() > kItemsShown ? "</details>\n" : "");
 }
@@ -122,11 +123,11 @@ std::string CellHtml(const ReportCell& cell, const std::string& column, std::siz
 }
 
 std::string CellsHtml(const std::vector<ReportCell>& row, const std::vector<std::string>& columns) {
-  std::string out = "<tr><th scope=row>" + NameHtml(row[0].text) +
-                    (row[0].small.empty() ? "" : " " + Tag("small", row[0].small)) + "</th>";
+  std::string out = "<tr><th scope=row>" + NameHtml(row.at(0).text) +
+                    (row.at(0).small.empty() ? "" : " " + Tag("small", row.at(0).small)) + "</th>";
   for (std::size_t i = 1; i < row.size(); ++i) {
     const std::size_t span = i + 1 == row.size() && row.size() < columns.size() ? columns.size() - i : 1;
-    out += CellHtml(row[i], i > 1 && i < columns.size() ? columns[i] : "", span);
+    out += CellHtml(row.at(i), i > 1 && i < columns.size() ? columns.at(i) : "", span);
   }
   return out + "</tr>\n";
 }
@@ -147,7 +148,7 @@ std::string ItemsHtml(std::vector<HtmlItem> items, const std::string& id, const 
       out += end + "<details id=\"" + TextHtml(id) + "\">" +
              Tag("summary", absl::StrFormat("%d more, ", more) + which) + begin;
     }
-    out += items[i].html;
+    out += items.at(i).html;
   }
   return out + end + (fold ? "</details>\n" : "");
 }

@@ -54,7 +54,7 @@ void LinkNames(cmark_node* node, const std::string& own, const std::string& up) 
   auto letter = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   for (std::size_t at = 0; at < text.size();) {
     std::size_t end = at;
-    while (end < text.size() && letter(text[end])) ++end;
+    while (end < text.size() && letter(text.at(end))) ++end;
     const std::string word = text.substr(at, end - at);
     if (!word.empty() && word != own && !Runbook(word).empty()) {
       if (at > done) cmark_node_insert_before(node, TextNode(std::string_view(text).substr(done, at - done)));

@@ -43,7 +43,7 @@ std::string CollapsedAfter(const std::vector<HtmlItem>& items, std::size_t shown
               Tag("summary", Quantity(items.size() - i, "more " + what, "more " + what + "s") +
                                  (bad > 0 ? ", " + std::to_string(bad) + " with a problem" : ""));
     }
-    html += items[i].html;
+    html += items.at(i).html;
   }
   return html + (items.size() > shown ? "</details>" : "");
 }
@@ -114,7 +114,7 @@ std::string LossHtml(const MappedList& losses) {
 
 HtmlItem BoxHtml(const std::string& name, const MachineBox& box) {
   const std::vector<HtmlItem> lines = ServerLines(box.servers);
-  const bool bad = !lines.empty() && lines.front().bad;
+  const bool bad = !lines.empty() && lines.at(0).bad;
   return {std::string(bad ? "<article class=hit>" : "<article>") + Tag("h4", name) +
               CollapsedAfter(lines, kServersShown, "servers " + name, "server") + LossHtml(box.losses) + "</article>\n",
           bad};

@@ -136,7 +136,7 @@ ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
     }
   ReportCard card;
   card.grade = weak || unsure ? Grade::kWarn : Grade::kGood;
-  card.title = reporters.size() == 1 ? "No outage reported by " + reporters.front().program
+  card.title = reporters.size() == 1 ? "No outage reported by " + reporters.at(0).program
                                      : absl::StrFormat("No outage reported by %d exporters", reporters.size());
   card.lead = weak         ? "But not every service below would survive the next failure."
               : unsure     ? "It is unknown whether every service below would survive the next failure."
@@ -214,7 +214,7 @@ class MachineLabels {
   void Add(const std::string& name, std::vector<std::string> addresses) {
     std::erase(addresses, "localhost");  // It means another machine to each exporter.
     if (addresses.empty()) return;
-    std::string label = name + " (" + addresses.front() + ")";
+    std::string label = name + " (" + addresses.at(0) + ")";
     addresses.push_back(name);
     for (const std::string& address : addresses)
       if (const auto known = labels_.find(address); known != labels_.end()) label = known->second;
@@ -250,7 +250,7 @@ std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& repo
     const auto& [by, gone] = failure;
     CombinedForecast combined{by, gone};
     std::stable_sort(forecasts.begin(), forecasts.end(), [](auto* a, auto* b) { return a->after > b->after; });
-    combined.worst = forecasts.front()->after;
+    combined.worst = forecasts.at(0)->after;
     std::set<std::string> listed;  // Two exporters may watch one service.
     for (auto* forecast : forecasts) {
       const std::string sentence = ScopeInWords(forecast->service, forecast->scope) + ": " + forecast->why;
@@ -275,7 +275,7 @@ std::string ImpactsHtml(const std::vector<std::string>& impacts) {
   if (impacts.empty()) return "No impact.";
   std::string html;
   for (std::size_t i = 0; i < impacts.size() && i < kItemsShown; ++i)
-    html += (i > 0 ? "<br>" : "") + TextHtml(impacts[i]);
+    html += (i > 0 ? "<br>" : "") + TextHtml(impacts.at(i));
   if (impacts.size() > kItemsShown)
     html += "<br>" + Quantity(impacts.size() - kItemsShown, "more service is", "more services are") + " affected.";
   return html;
@@ -313,8 +313,8 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
                         bool paused, const Now& now) {
   const std::vector<Reporter> reporters = ReportersOf(std::move(own), peers, exporter, now);
   const std::vector<ServiceEntry> entries = EntriesBySeverity(reporters);
-  const bool has_problem = HasProblem(entries.front().report);
-  const ReportCard headline = has_problem ? entries.front().report.now : NoProblemCard(reporters);
+  const bool has_problem = HasProblem(entries.at(0).report);
+  const ReportCard headline = has_problem ? entries.at(0).report.now : NoProblemCard(reporters);
   return LivePageHead(headline, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
          PauseLink(paused) + "</header>\n<main>\n" + (has_problem ? ProblemsHtml(entries) : CardHtml(headline, "h1")) +

@@ -4,7 +4,8 @@
 #include "absl/status/status.h"
 
 // The suite reports errors as values, so an exception is a bug, such as an index out of range. It must not end the
-// monitoring of everything else. All functions are thread-safe.
+// monitoring of everything else. So pages use accessors that throw instead of aborting: at(), LastOf(), and value() for
+// an optional that the function has not tested. All functions are thread-safe.
 
 // Logs and counts the exception that is being handled, and returns it as an Internal error.
 absl::Status NoteInternalError(std::string_view activity);
@@ -18,6 +19,12 @@ absl::Status Contain(std::string_view activity, Work&& work) {
   } catch (...) {
     return NoteInternalError(activity);
   }
+}
+
+// The last element. It throws for an empty list, for which back() would end the process.
+template <class List>
+auto& LastOf(List& list) {
+  return list.at(list.size() - 1);
 }
 
 // The number of exceptions since the program started.

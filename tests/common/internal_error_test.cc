@@ -32,6 +32,13 @@ TEST(InternalError, IsCountedAndLoggedOnce) {
   EXPECT_EQ(InternalErrorCount(), before + 2);
 }
 
+TEST(InternalError, IsTheResultOfReadingTheEndOfAnEmptyList) {
+  std::vector<int> list = {1, 2};
+  EXPECT_EQ(&LastOf(list), &list.back());
+  list.clear();
+  EXPECT_TRUE(absl::IsInternal(Contain("reading a list", [&] { LastOf(list) = 3; })));
+}
+
 TEST(InternalError, MakesOnlyItsOwnForecastUnknown) {
   const auto check = [](const FailedSet& gone, Checklist& list) {
     list.Met("leader", "pg3 is the leader.", kFromConfiguration);

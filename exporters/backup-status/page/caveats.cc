@@ -1,3 +1,4 @@
+#include "common/system/internal_error.h"
 #include "common/text/quantity.h"
 #include "exporters/backup-status/layouts.h"
 #include "exporters/backup-status/page/page.h"
@@ -18,7 +19,8 @@ void AddListingLimits(const std::string& place, const Listing& listing, std::vec
 // File times cannot replace the first segment: an opaque file may be a dump, which needs no WAL, and copying an archive
 // changes its times.
 bool IsWalStartUnknown(const BackupSnapshot& backup) {
-  if (!backup.wal || backup.wal->has_base || !backup.last_run || backup.last_run->file.file.name.empty()) return false;
+  if (!backup.wal || backup.wal->has_base || !backup.last_run || backup.last_run.value().file.file.name.empty())
+    return false;
   return backup.last_run->outcome == LastRun::kUnverified || backup.options.files.contents == Contents::kUnread;
 }
 
@@ -26,13 +28,13 @@ bool IsWalStartUnknown(const BackupSnapshot& backup) {
 void AddOlderPgbackrestBackups(const PgbackrestInfo& info, std::vector<Caveat>& caveats) {
   std::vector<const PgbackrestBackup*> broken;
   for (const PgbackrestBackup& backup : info.backups)
-    if (IsBroken(backup.data.state) && &backup != &info.backups.back()) broken.push_back(&backup);
+    if (IsBroken(backup.data.state) && &backup != &LastOf(info.backups)) broken.push_back(&backup);
   if (broken.empty()) return;
-  const Finding& data = broken.back()->data;
+  const Finding& data = LastOf(broken)->data;
   const std::string more = broken.size() > 1 ? " and " + Quantity(broken.size() - 1, "older one", "older ones") : "";
   caveats.push_back(
       {"Older backups",
-       broken.back()->label + more + " would not restore: " + NoteOf({{}, data.state, data.note, data.kind}) + ".",
+       LastOf(broken)->label + more + " would not restore: " + NoteOf({{}, data.state, data.note, data.kind}) + ".",
        "an older pgBackRest backup would not restore"});
 }
 
@@ -46,7 +48,8 @@ bool NeedsUnwatchedWal(const BackupSnapshot& backup) {
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   std::vector<Caveat> caveats;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
-    if (auto& listing = backup.places[i].listing) AddListingLimits(backup.options.places[i].name, *listing, caveats);
+    if (auto& listing = backup.places.at(i).listing)
+      AddListingLimits(backup.options.places.at(i).name, *listing, caveats);
   if (backup.punctuality && backup.punctuality->is_capped)
     caveats.push_back(
         {"Limit",
@@ -62,7 +65,7 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   if (auto& current = backup.retired_but_current; !current.empty()) {
     const std::string more = current.size() > 1 ? " and " + std::to_string(current.size() - 1) + " more" : "";
     caveats.push_back({"Retired",
-                       "files.retired matches current backups: " + current.front() + more +
+                       "files.retired matches current backups: " + current.at(0) + more +
                            ". A run that omits them does not count as failed.",
                        "files.retired matches current backups"});
   }
@@ -72,7 +75,7 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
                        "the WAL that a backup needs is not checked"});
   if (IsWalStartUnknown(backup))
     caveats.push_back({"Not checked",
-                       "The WAL archive may not reach back to " + backup.last_run->file.file.name +
+                       "The WAL archive may not reach back to " + backup.last_run.value().file.file.name +
                            ". Neither that file nor a usable .backup file in the archive reveals its first segment.",
                        "the start of the WAL archive cannot be checked"});
   return caveats;

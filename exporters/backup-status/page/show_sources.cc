@@ -106,13 +106,13 @@ void AddPgbackrest(const std::string& name, const PgbackrestInfo& info, Samples&
 void AddSourceMetrics(const BackupSnapshot& backup, Samples& out) {
   const std::string& name = backup.options.name;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
-    AddPlace(name, backup.options.places[i], backup.places[i], out);
+    AddPlace(name, backup.options.places.at(i), backup.places.at(i), out);
   if (backup.pgbackrest_health)
     out.AddState(kPgbackrestState, {name, ""}, kSourceStates, SourceState(backup.pgbackrest_health->status));
   if (backup.pgbackrest) AddPgbackrest(name, *backup.pgbackrest, out);
   if (backup.wal_health) {
     out.AddState(kWalState, {name, ""}, kSourceStates, SourceState(backup.wal_health->status));
-    out.Add(kWalMaxAge, {name}, Seconds(backup.options.wal->max_age));
+    out.Add(kWalMaxAge, {name}, Seconds(backup.options.wal.value().max_age));
   }
   if (backup.wal) kOfWalChain.Add(out, {name}, *backup.wal);
   // These two hold no backups. They appear as places only while they fail, so that BackupPlaceUnreadable covers them.

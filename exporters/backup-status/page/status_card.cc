@@ -1,3 +1,4 @@
+#include "common/system/internal_error.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
 
@@ -137,7 +138,7 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
       card.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
     return card;
   }
-  if (now.unix_seconds - chain.newest <= Seconds(backup.options.wal->max_age)) return std::nullopt;
+  if (now.unix_seconds - chain.newest <= Seconds(backup.options.wal.value().max_age)) return std::nullopt;
   return ReportCard{Grade::kDown,
                     "WAL archiving of " + name + " has stopped",
                     "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
@@ -148,7 +149,7 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
 std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& now) {
   std::vector<std::pair<std::string, const std::optional<SourceHealth>*>> sources;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
-    sources.emplace_back("place " + backup.options.places[i].name, &backup.places[i].health);
+    sources.emplace_back("place " + backup.options.places.at(i).name, &backup.places.at(i).health);
   if (backup.options.pgbackrest) sources.emplace_back("pgBackRest", &backup.pgbackrest_health);
   sources.emplace_back(kRunReportName, &backup.report_health);
   sources.emplace_back("the WAL archive", &backup.wal_health);
@@ -156,7 +157,7 @@ std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& no
   for (auto& [source, field] : sources) {
     const std::optional<SourceHealth>& health = *field;
     if (!health || health->status.ok()) continue;
-    const bool is_main_source = field == sources.front().second;
+    const bool is_main_source = field == sources.at(0).second;
     const std::string why = health->hung_since ? "No poll has returned since " + ClockText(*health->hung_since, now) +
                                                      ". A network mount may be hanging."
                                                : std::string(health->status.message());
@@ -201,10 +202,10 @@ std::optional<ReportCard> UnreadableCard(const BackupSnapshot& backup, const Now
 std::optional<ReportCard> RedundancyCard(const BackupSnapshot& backup, const Now&) {
   const BackupOptions& options = backup.options;
   for (std::size_t i = 0; i < backup.places.size(); ++i) {
-    const auto& copies = backup.places[i].copies;
+    const auto& copies = backup.places.at(i).copies;
     if (!copies || copies->late + copies->different == 0) continue;
     return ReportCard{Grade::kWarn,
-                      "The copies of " + options.name + " in " + options.places[i].name + " are incomplete",
+                      "The copies of " + options.name + " in " + options.places.at(i).name + " are incomplete",
                       "",
                       {{"Late", std::to_string(copies->late)},
                        {"Different", std::to_string(copies->different)},
@@ -220,12 +221,12 @@ std::optional<ReportCard> RedundancyCard(const BackupSnapshot& backup, const Now
 }
 
 std::string WhyNoBackup(const BackupSnapshot& backup) {
-  const Listing& listing = *backup.places[0].listing;
-  const PlaceOptions& place = backup.options.places[0];
+  const Listing& listing = *backup.places.at(0).listing;
+  const PlaceOptions& place = backup.options.places.at(0);
   if (backup.newest_state == FileState::kWriting)
-    return listing.files.back().name + " may still be written. It is checked once it has been unchanged for " +
+    return LastOf(listing.files).name + " may still be written. It is checked once it has been unchanged for " +
            InWords(Seconds(backup.options.files.settle)) + ".";
-  if (!listing.files.empty()) return listing.files.back().name + " exists and is being checked.";
+  if (!listing.files.empty()) return LastOf(listing.files).name + " exists and is being checked.";
   if (!listing.hint.empty()) return "No backup is in " + place.name + ": " + listing.hint + ".";
   std::vector<std::string> instead;
   if (listing.others > 0)
@@ -241,7 +242,7 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   if (!backup.last_run) {
     ReportCard card{Grade::kUnknown, "There is no verified backup of " + name + " yet", "", {}, ""};
-    if (!backup.places.empty() && backup.places[0].listing) card.rows.emplace_back("Why", WhyNoBackup(backup));
+    if (!backup.places.empty() && backup.places.at(0).listing) card.rows.emplace_back("Why", WhyNoBackup(backup));
     return card;
   }
   const FileRecord& file = backup.last_run->file;
@@ -288,7 +289,7 @@ std::string NoteOf(const FileRecord& file) {
 }
 
 std::string FailureReasonOf(const BackupSnapshot& backup) {
-  const FileRecord& file = backup.last_run->file;
+  const FileRecord& file = backup.last_run.value().file;
   switch (backup.last_run->outcome) {
     case LastRun::kBrokenFile:
       return file.file.name + " is " + FileStateWords(file.state) + (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) +
@@ -298,7 +299,7 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
     case LastRun::kDamagedPages:
       return "pgBackRest found pages with wrong checksums.";
     case LastRun::kReportedFailure:
-      return backup.finished_report->died ? "The run was killed." : backup.finished_report->message;
+      return backup.finished_report.value().died ? "The run was killed." : backup.finished_report->message;
     default:
       return "";
   }

@@ -6,6 +6,7 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/forecast/without.h"
+#include "common/system/internal_error.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -26,7 +27,8 @@ struct Summary {
   }
   bool HasOffsitePlace() const {
     const auto& places = snapshot.options.places;
-    return std::any_of(places.begin(), places.end(), [&](auto& p) { return p.target_site != places[0].target_site; });
+    return std::any_of(places.begin(), places.end(),
+                       [&](auto& p) { return p.target_site != places.at(0).target_site; });
   }
 };
 using Ordered = std::vector<const Summary*>;
@@ -44,8 +46,8 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
     const Grade grade = backup.card.grade;
     return std::tuple(grade != Grade::kDown, grade != Grade::kUnknown, grade != Grade::kWarn, backup.point());
   });
-  if (backups.size() == 1) return backups[0]->card;
-  if (backups.empty() || backups[0]->card.grade == Grade::kGood) {
+  if (backups.size() == 1) return backups.at(0)->card;
+  if (backups.empty() || backups.at(0)->card.grade == Grade::kGood) {
     const bool any_unverified = std::any_of(all.begin(), all.end(), [](auto& backup) { return backup.IsUnverified(); });
     ReportCard card{Grade::kGood, any_unverified ? "All backups were made" : "All backups are good", "", {}, ""};
     for (auto* backup : backups)
@@ -54,8 +56,8 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
   }
   std::vector<std::string> others;
   for (auto* backup : backups)
-    if (backup != backups[0] && backup->card.grade != Grade::kGood) others.push_back(backup->name());
-  ReportCard card = backups[0]->card;
+    if (backup != backups.at(0) && backup->card.grade != Grade::kGood) others.push_back(backup->name());
+  ReportCard card = backups.at(0)->card;
   if (others.size() >= kFew) {
     card.lead = card.title + ". " + card.lead;
     card.title =
@@ -64,7 +66,7 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
   if (!others.empty())
     card.rows.emplace_back("Also", Joined(others) + (others.size() == 1 ? " needs" : " need") + " attention.");
   for (auto* backup : backups)
-    if (backup != backups[0])
+    if (backup != backups.at(0))
       for (const Caveat& caveat : CaveatsOf(backup->snapshot)) card.rows.emplace_back(backup->name(), caveat.text);
   return card;
 }
@@ -100,8 +102,8 @@ std::string RecoveryText(const Summary& backup, const Now& now) {
 
 // `others` all have a recovery point, and are ordered by it.
 std::string RecoveryTextOfOthers(const Ordered& others, const Now& now) {
-  const std::string text = "As of " + AgoText(*others[0]->point(), now) + " or later.";
-  std::optional<double> offsite = others[0]->snapshot.offsite_recovery_point;
+  const std::string text = "As of " + AgoText(others.at(0)->point().value(), now) + " or later.";
+  std::optional<double> offsite = others.at(0)->snapshot.offsite_recovery_point;
   for (auto* backup : others) offsite = std::min(offsite, backup->snapshot.offsite_recovery_point);
   return offsite ? text + " If their site is lost, as of " + AgoText(*offsite, now) + " or later." : text;
 }
@@ -120,7 +122,8 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const Now& now) {
   const Ordered ordered = OrderedBy(backups, [](const Summary& backup) { return backup.point(); });
   std::size_t own_rows = lost.size() + unknown.size() + kFew;
   if (ordered.size() <= kMany || ordered.size() < own_rows + 2) own_rows = ordered.size();
-  for (std::size_t i = 0; i < own_rows; ++i) card.rows.emplace_back(ordered[i]->name(), RecoveryText(*ordered[i], now));
+  for (std::size_t i = 0; i < own_rows; ++i)
+    card.rows.emplace_back(ordered.at(i)->name(), RecoveryText(*ordered.at(i), now));
   const Ordered others(ordered.begin() + static_cast<std::ptrdiff_t>(own_rows), ordered.end());
   if (!others.empty())
     card.rows.emplace_back("the " + std::to_string(others.size()) + " others", RecoveryTextOfOthers(others, now));
@@ -149,7 +152,7 @@ ReportTable TableOf(const std::vector<Summary>& backups, const Now& now) {
     if (snapshot.last_valid && !snapshot.last_valid->file.name.empty())
       last_good.small = BytesInWords(static_cast<double>(snapshot.last_valid->file.bytes));
     table.rows.push_back({{backup.name()}, {state, bad}, last_good});
-    if (any_offsite) table.rows.back().push_back(OffsiteCell(backup, now));
+    if (any_offsite) LastOf(table.rows).push_back(OffsiteCell(backup, now));
   }
   return table;
 }
@@ -164,8 +167,8 @@ void AddSinglePlaceForecasts(std::vector<Forecast> forecasts, Report& report) {
     if (group.size() > kFew) {
       const std::string others = std::to_string(group.size() - 1) + " more backups";
       group.resize(1);
-      group[0].scope += " and " + others;
-      group[0].why += " The same holds for " + others + " that have no other place.";
+      group.at(0).scope += " and " + others;
+      group.at(0).why += " The same holds for " + others + " that have no other place.";
     }
     report.forecasts.insert(report.forecasts.end(), group.begin(), group.end());
   }

@@ -7,6 +7,7 @@
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
 #include "common/forecast/without.h"
+#include "common/system/internal_error.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {
@@ -37,7 +38,7 @@ std::vector<ServicePart> ServicePartsOf(const PiholesSnapshot& snapshot) {
     parts.push_back({pihole.name, MachineOf(pihole.dns_server.host), "",
                      holds_route ? "Pi-hole with the address" : "Pi-hole", pihole.state ? Tri(pihole.filters) : Tri(),
                      holds_route, holds_route ? "systemctl stop keepalived" : ""});
-    machines.insert(parts.back().machine);
+    machines.insert(LastOf(parts).machine);
   }
   for (auto& pihole : snapshot.piholes) {
     for (auto& upstream : pihole.upstreams) {

@@ -45,8 +45,8 @@ void ExportDurations(const std::string& pihole, const ApiTotals& totals, Samples
   std::string lines;
   double count = 0;
   for (std::size_t i = 0; i < totals.duration_counts.size(); ++i) {
-    count += totals.duration_counts[i];
-    std::string bound = i < ApiTotals::kBounds.size() ? NumberText(ApiTotals::kBounds[i]) : "+Inf";
+    count += totals.duration_counts.at(i);
+    std::string bound = i < ApiTotals::kBounds.size() ? NumberText(ApiTotals::kBounds.at(i)) : "+Inf";
     if (bound == "1") bound = "1.0";  // OpenMetrics requires this form.
     lines += name + "_bucket{" + label + ",le=\"" + bound + "\"} " + NumberText(count) + "\n";
   }

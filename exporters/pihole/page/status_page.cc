@@ -3,6 +3,7 @@
 #include <map>
 
 #include "common/forecast/next_failure.h"
+#include "common/system/internal_error.h"
 #include "common/verdict/words.h"
 #include "exporters/pihole/page/page.h"
 
@@ -165,8 +166,8 @@ ReportTable RouteTable(const PiholesSnapshot& snapshot) {
   ReportTable table{"Routes", {"Name", "State", "Held by"}, {}, ""};
   for (auto& route : snapshot.routes) {
     const std::string holder = route.holder.holder(snapshot.now.at);
-    table.rows.push_back(PiholeRow(route, snapshot.now));
-    table.rows.back().back() = {holder.empty() ? "unknown" : holder};
+    auto& row = table.rows.emplace_back(PiholeRow(route, snapshot.now));
+    LastOf(row) = {holder.empty() ? "unknown" : holder};
   }
   return table;
 }
@@ -187,7 +188,7 @@ Report StatusReport(const PiholesSnapshot& snapshot) {
                 {snapshot.all.Day("All Pi-holes", snapshot.now)},
                 NewestFirst(Events(snapshot))};
   for (auto& pihole : snapshot.piholes) {
-    report.tables.front().rows.push_back(PiholeRow(pihole, snapshot.now));
+    report.tables.at(0).rows.push_back(PiholeRow(pihole, snapshot.now));
     report.strips.push_back(pihole.service.Day(pihole.name, snapshot.now));
   }
   if (!snapshot.routes.empty()) report.tables.push_back(RouteTable(snapshot));

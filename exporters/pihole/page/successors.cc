@@ -95,8 +95,8 @@ std::string EnabledForwarding(std::string_view entry) { return entry.starts_with
 // Each Pi-hole may reach the router at another address.
 std::string ForwardedNames(std::string_view entry) {
   const std::vector<std::string_view> fields = Split(entry, ',');
-  if (fields.size() < 3 || fields[0] != "true") return "";
-  return std::string(fields[1]) + "," + (fields.size() > 3 ? AsciiLower(fields[3]) : "");
+  if (fields.size() < 3 || fields.at(0) != "true") return "";
+  return std::string(fields.at(1)) + "," + (fields.size() > 3 ? AsciiLower(fields.at(3)) : "");
 }
 
 bool ForwardsAsMuch(const std::string& lost, const std::string& successor) {
@@ -213,7 +213,7 @@ ServerComparison ComparePair(const PiholeSnapshot& lost, const PiholeSnapshot& s
 }
 
 DifferenceEffect WorstEffect(const ServerComparison& comparison) {
-  return comparison.differences.empty() ? DifferenceEffect::kHarmless : comparison.differences.front().effect;
+  return comparison.differences.empty() ? DifferenceEffect::kHarmless : comparison.differences.at(0).effect;
 }
 
 // A difference must not vanish because the API that showed it has failed.

@@ -178,14 +178,14 @@ void CheckReaders(const Scenario& s, const SiteOptions& site, const RouteOptions
   MemberList readers = ReadersOf(s, site);
   if (readers.empty()) return;  // The failure cannot make it worse.
   std::erase_if(readers, [&](auto* reader) { return !s.Survives(*reader); });
-  const bool last_is_promoted = readers.size() == 1 && std::ranges::count(leaders, readers.front()) > 0;
+  const bool last_is_promoted = readers.size() == 1 && std::ranges::count(leaders, readers.at(0)) > 0;
   if (!readers.empty() && !last_is_promoted)
     list.Met(kName, "A standby remains for " + port + ".", s.cluster.now.at);
   else if (!site.read_only_accepts_primary)
-    list.Unknown(kName,
-                 "No standby remains for " + port +
-                     (last_is_promoted ? " once " + readers.front()->label + " is promoted." : "."),
-                 "Let that port fall back to the leader, and set routes.ro_accepts_primary.");
+    list.Unknown(
+        kName,
+        "No standby remains for " + port + (last_is_promoted ? " once " + readers.at(0)->label + " is promoted." : "."),
+        "Let that port fall back to the leader, and set routes.ro_accepts_primary.");
   else if (IsOfferedToReaders(s, site, *s.cluster.leader()))
     list.Met(kName, "HAProxy lets " + port + " fall back to the leader.", s.cluster.now.at);
   else

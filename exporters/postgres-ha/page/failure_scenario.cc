@@ -371,9 +371,9 @@ double StoreElectionSeconds(const Scenario& s) {
 
 double CheckRoutes(const Scenario& s, const MemberList& leaders, Checklist& list) {
   const SiteSnapshot& site = SiteOfRoutes(s, *leaders.at(0));
-  const bool must_switch = !site.routes.empty() && leaders.front()->id != s.cluster.last_leader;
+  const bool must_switch = !site.routes.empty() && leaders.at(0)->id != s.cluster.last_leader;
   if (site.routes.empty())
-    list.Assume(leaders.front()->id == s.cluster.last_leader
+    list.Assume(leaders.at(0)->id == s.cluster.last_leader
                     ? "Clients use no proxy or address on what fails: routes is not configured."
                     : "Clients find the new leader by themselves: routes is not configured.");
   double seconds = 0;
@@ -387,7 +387,7 @@ double CheckRoutes(const Scenario& s, const MemberList& leaders, Checklist& list
                                                             [&](auto& host) { return s.LosesMachine(host); });
     if (is_virtual && (loses_proxy || loses_host)) seconds = kAddressMoveSeconds;
   }
-  if (leaders.front()->id != s.cluster.last_leader) CheckWaysToCandidates(s, site, leaders, list);
+  if (leaders.at(0)->id != s.cluster.last_leader) CheckWaysToCandidates(s, site, leaders, list);
   return must_switch ? Seconds(site.route_switch_time) : seconds;
 }
 

@@ -157,7 +157,7 @@ bool CheckCandidate(const Scenario& s, const MemberList& candidates, Checklist& 
   const MemberSnapshot& leader = *s.cluster.leader();
   const bool has_quorum = HasPromotionQuorum(s.cluster, s.failed);
   if (!candidates.empty() && has_quorum) {
-    list.Met(kName, candidates.front()->label + " is eligible for promotion.", candidates.front()->poll.last.end);
+    list.Met(kName, candidates.at(0)->label + " is eligible for promotion.", candidates.at(0)->poll.last.end);
     return true;
   }
   const bool unknown = std::any_of(s.cluster.members.begin(), s.cluster.members.end(),
@@ -276,7 +276,7 @@ void CheckWithoutLeader(const Scenario& s, Checklist& list) {
   list.Assume("No unlogged table holds data that must survive: such tables are empty after a failover.");
   const MemberList candidates = EligibleMembers(s);
   if (!CheckCandidate(s, candidates, list)) return;
-  const MemberSnapshot* successor = candidates.front();
+  const MemberSnapshot* successor = candidates.at(0);
   list.ExpectLoss(successor->lag.loss_seconds);
   StoreLoss on_store_loss;
   if (StoreKeepsMajority(s).IsNo()) on_store_loss = ManualFailover(s, true, list);

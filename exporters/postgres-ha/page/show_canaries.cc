@@ -30,7 +30,7 @@ const MetricTable<CanaryStatus, 3> kCanary(
 
 void ShowCanaries(const ClusterSnapshot& cluster, Samples& out) {
   const std::string& name = cluster.options.name;
-  const Duration interval = cluster.sites.front().canary_interval;
+  const Duration interval = cluster.sites.at(0).canary_interval;
   if (interval == Duration::zero()) return;
   out.Add(kCanaryInterval, {name}, Seconds(interval));
   for (auto& m : cluster.members) {

@@ -41,7 +41,7 @@ void ShowRoutes(const DataSetOptions& options, const RoutesStatus& routes, const
                 const Now& now, Samples& out) {
   const std::string& cluster = options.name;
   for (auto& [kind, service] : routes.services) service.Show(now, {}, out);
-  if (!routes.services.empty()) out.Add(kRouteInterval, {cluster}, Seconds(options.sites.front().route_interval));
+  if (!routes.services.empty()) out.Add(kRouteInterval, {cluster}, Seconds(options.sites.at(0).route_interval));
   for (auto& s : routes.sessions) {
     const std::string_view route = RouteLabel(s.kind);
     const std::string_view session = SessionLabel(s.fresh);

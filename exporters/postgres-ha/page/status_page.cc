@@ -18,7 +18,7 @@ ReportCell MemberStateCell(const ClusterSnapshot& cluster, const MemberSnapshot&
   if (!m.Fresh(cluster.now.at))
     return {entry ? "According to Patroni: " + entry->role + ", " + entry->state : "Unknown"};
   if (m.retired) return {"Shut down, and no longer listed by Patroni"};
-  if (const Cause* cause = cause::Of(m.sql->answer)) return {Capitalised(std::string(cause->is)), true};
+  if (const Cause* cause = cause::Of(m.sql.value().answer)) return {Capitalised(std::string(cause->is)), true};
   if (m.server.foreign) return {"Belongs to another cluster", true};
   if (!m.alias_of.empty()) return {"Alias of " + m.alias_of};
   if (m.sql->in_recovery) {
@@ -109,8 +109,8 @@ ReportCard CardWithCauses(const ClusterSnapshot& cluster, const std::vector<Expl
   ReportCard card = CardOf(TitleOf(cluster), up, std::move(lead), {causes.begin(), causes.end()}, runbook);
   // The card begins with one row for each cause, which lacks the detail.
   for (std::size_t i = 0; i < causes.size(); ++i) {
-    const std::string why = InWords(std::vector{causes[i]}) + ".";
-    card.rows.at(i).second = causes[i].who.empty() ? Capitalised(why) : why;
+    const std::string why = InWords(std::vector{causes.at(i)}) + ".";
+    card.rows.at(i).second = causes.at(i).who.empty() ? Capitalised(why) : why;
   }
   return card;
 }
@@ -142,7 +142,7 @@ ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Explanation>
   for (auto& c : causes)
     if (c.cause == &cause::kForeign) lead += " Not part of this cluster: " + c.who + ".";
   ReportCard card = CardWithCauses(cluster, causes, true, lead, "PostgresStandbyMissing");
-  if (!causes.empty() && causes.front().cause == &cause::kWritePortFails)
+  if (!causes.empty() && causes.at(0).cause == &cause::kWritePortFails)
     card.title = TitleOf(cluster) + " is up, but clients do not reach the leader";
   else if (!cluster.clients.blockages.empty())
     card.title = TitleOf(cluster) + " is up, but clients wait or fail";
@@ -268,7 +268,7 @@ std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster) {
   std::vector<ServerOnMachine> servers;
   for (auto& m : cluster.members) {
     if (m.retired || !m.Fresh(cluster.now.at)) continue;
-    const PollOutcome outcome = MetBy(m.sql->answer);
+    const PollOutcome outcome = MetBy(m.sql.value().answer);
     servers.push_back({MachineOf(m.address.host), outcome == PollOutcome::kSilent || outcome == PollOutcome::kClosed});
   }
   return FailedMachines(servers);

@@ -63,7 +63,7 @@ const MetricTable<ClusterSnapshot, 1> kDataSet({"pg_cluster"}, {
      [](auto& cluster) { return Seconds(cluster.options.forget_after); }},
 });
 
-bool AcceptsWrites(const MemberSnapshot& m) { return m.responds && !m.sql->in_recovery && m.refusal == nullptr; }
+bool AcceptsWrites(const MemberSnapshot& m) { return m.responds && !m.sql.value().in_recovery && m.refusal == nullptr; }
 
 void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& now, Samples& out) {
   const std::string &site = m.id.site, &label = m.label;
@@ -73,7 +73,7 @@ void ShowMember(const std::string& cluster, const MemberSnapshot& m, const Now& 
             seconds == m.poll.state_seconds.end() ? 0 : seconds->second);
   }
   if (!m.Fresh(now.at)) return;
-  const SqlLook& look = *m.sql;
+  const SqlLook& look = m.sql.value();
   if (look.answer != Answer::kLocalError)
     out.Add(kUp, {cluster, site, label}, look.answer == Answer::kAnswered);
   out.AddState(kState, {cluster, site, label, ""}, kMemberStates, StateOf(look));

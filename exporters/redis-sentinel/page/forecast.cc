@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/endpoint/cidr.h"
+#include "common/system/internal_error.h"
 #include "common/verdict/failed_machines.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
@@ -32,7 +33,7 @@ bool CheckCurrentState(const Scenario& scenario, Checklist& list) {
     list.Unknown("service_up", "The Sentinels cannot complete a failover: " + std::string(obstacle->is) + ".",
                  obstacle->do_now.empty() ? "Run sentinelctl status." : std::string(obstacle->do_now));
   } else if (const auto sentinels = LoopbackAnnouncers(set); !sentinels.empty()) {
-    list.Unknown("service_up", "Sentinel " + sentinels.front() + ": " + std::string(kLoopbackAnnounced.is) + ".",
+    list.Unknown("service_up", "Sentinel " + sentinels.at(0) + ": " + std::string(kLoopbackAnnounced.is) + ".",
                  std::string(kLoopbackAnnounced.do_now));
   } else if (set.headline.split_brain || failing_over || set.announced_masters.size() > 1) {
     list.Unknown("service_up", "The nodes and Sentinels do not agree on one master.",
@@ -119,7 +120,7 @@ void CheckRoute(const Scenario& scenario, Checklist& list) {
   if (is_lost(route.address()))
     list.Failed("write_route", name + " would fail as well.", kFromConfiguration, After::kByHand);
   else if (!addresses.empty() && std::ranges::all_of(addresses, is_lost))
-    list.Unknown("write_route", name + " resolves to " + addresses.front() + ", which would fail as well.",
+    list.Unknown("write_route", name + " resolves to " + addresses.at(0) + ", which would fail as well.",
                  "Point the name at another machine, or show with sentinelctl drill that it moves.");
   else if (!state.up)
     list.Unknown("write_route", name + " could not be checked.", "See the reason on the status page.");
@@ -140,7 +141,7 @@ void CheckSentinelsAcceptClients(const Scenario& scenario, Checklist& list) {
   if (cause == nullptr) return;
   list.Failed(
       "discovery",
-      "No remaining Sentinel serves new clients. " + views.back()->sentinel + ": " + std::string(cause->is) + ".",
+      "No remaining Sentinel serves new clients. " + LastOf(views)->sentinel + ": " + std::string(cause->is) + ".",
       scenario.set.nodes.now.at, After::kByHand);
 }
 
@@ -177,8 +178,8 @@ std::string SwitchoverCommand(const SetSnapshot& set) {
   const Info* info = set.nodes.Answer(set.nodes.announced);
   if (set.views.empty() || info == nullptr || info->connected_replicas.value_or(0) == 0) return "";
   const auto master = ParseHostPort(set.nodes.announced);
-  const auto sentinel = ParseHostPort(set.views.front()->sentinel);
-  const std::string& name = set.views.front()->reported.master.name;
+  const auto sentinel = ParseHostPort(set.views.at(0)->sentinel);
+  const std::string& name = set.views.at(0)->reported.master.name;
   auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 || std::string_view("._-:").find(static_cast<char>(c)) != std::string_view::npos;
   };
@@ -193,8 +194,8 @@ std::string SwitchoverCommand(const SetSnapshot& set) {
 std::vector<ServicePart> PartsOf(const SetSnapshot& set) {
   std::vector<ServicePart> parts;
   auto add = [&](const std::string& name, const std::string& address) -> ServicePart& {
-    parts.push_back({name, MachineOfServer(address), std::string(SiteOf(set.options.sites, address))});
-    return parts.back();
+    return parts.emplace_back(
+        ServicePart{name, MachineOfServer(address), std::string(SiteOf(set.options.sites, address))});
   };
   for (auto& name : MemberNodes(set)) {
     ServicePart& part = add(name, name);

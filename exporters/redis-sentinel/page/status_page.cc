@@ -93,7 +93,7 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
   if (causes.empty())
     card.rows.emplace_back("Why", "The cause is unknown.");
   else
-    card.runbook = causes.front().cause->runbook;
+    card.runbook = causes.at(0).cause->runbook;
   AddMasterError(set.nodes, card);
   if (obstacle != nullptr) {
     card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
@@ -185,7 +185,7 @@ ReportCard UpCard(const SetSnapshot& set, const std::vector<Found>& causes, cons
   card.title += set.removed          ? ", but clients cannot find it through the Sentinels"
                 : causes.size() == 1 ? ", but one node needs attention"
                                      : ", but some nodes need attention";
-  card.runbook = causes.front().cause->runbook;
+  card.runbook = causes.at(0).cause->runbook;
   for (auto& found : causes) {
     card.rows.emplace_back("Why", InWords(found) + ".");
     if (!found.cause->do_now.empty()) card.rows.emplace_back("Do now on " + found.who, found.cause->do_now);
@@ -325,11 +325,11 @@ std::vector<Story> EventsOf(const SetSnapshot& set) {
   const Cause* cause = WhyDown(set.nodes);
   std::string why = cause != nullptr ? InWords({cause, set.nodes.announced}) : "";
   for (auto* causes : {&set.blocking_clients, &set.last_failure})
-    if (why.empty() && !causes->empty() && causes->front().cause != nullptr) why = InWords(causes->front());
+    if (why.empty() && !causes->empty() && causes->at(0).cause != nullptr) why = InWords(causes->at(0));
   std::vector<Story> events = set.service.Stories(why);
   if (set.route != nullptr) {
     const std::vector<Found> causes = CausesOfRoute(set);
-    std::ranges::move(set.route->service().Stories(causes.empty() ? "" : InWords(causes.front())),
+    std::ranges::move(set.route->service().Stories(causes.empty() ? "" : InWords(causes.at(0))),
                       std::back_inserter(events));
   }
   std::ranges::move(set.incidents.Stories(set.nodes.master_name), std::back_inserter(events));

@@ -44,7 +44,7 @@ std::vector<ServicePart> PartsOf(const SitesSnapshot& snapshot) {
     const auto add = [&](const std::string& name, const std::string& machine) {
       parts.push_back({name, machine, site.name, is_active ? "active site" : "standby site", site.up, is_active});
     };
-    add(site.name, one_address ? MachineOf(site.addresses.front()) : "");
+    add(site.name, one_address ? MachineOf(site.addresses.at(0)) : "");
     for (auto& address : site.addresses)
       if (!one_address) add(AddressPart(address), MachineOf(address));
     for (auto& machine : site.machines) add(ServerPart(machine), MachineOf(machine));
@@ -141,7 +141,7 @@ class SiteChecklist {
     std::optional<Instant> oldest;
     for (auto& resolver : snapshot_.resolvers)
       if (resolver.role == ResolverRole::kClients && !resolver.destination.empty())
-        oldest = std::min(oldest.value_or(*resolver.polled), *resolver.polled);
+        oldest = std::min(oldest.value_or(Instant::max()), resolver.polled.value());
     return oldest;
   }
 
@@ -260,7 +260,7 @@ class SiteChecklist {
   void CheckOwnChecksPass(const SiteSnapshot& site) {
     for (auto& check : site.checks) {
       const bool lacks_dependency =
-          check.fresh && std::ranges::any_of(check.last->dependencies, [](auto& each) { return !each.second; });
+          check.fresh && std::ranges::any_of(check.last.value().dependencies, [](auto& each) { return !each.second; });
       const bool fails = !check.dependency_host.empty() && check.up.IsNo();
       if (!fails && !lacks_dependency) continue;
       return list_.Unknown("dependencies", "The check " + check.name + " of site " + site.name + " reports a failure.",
@@ -306,7 +306,7 @@ class SiteChecklist {
     else if (site.up.IsUnknown() || !check.up.IsYes())
       list_.Unknown("standby_serves", "It is unknown whether site " + site.name + " serves users.", kSeeStatusPage);
     else if (!site.causes.empty())
-      list_.Unknown("standby_serves", name + " is degraded: " + std::string(site.causes.front().cause->is) + ".",
+      list_.Unknown("standby_serves", name + " is degraded: " + std::string(site.causes.at(0).cause->is) + ".",
                     kSeeStatusPage);
     else
       list_.Met("standby_serves", name + " serves " + snapshot_.record + ".", check.polled);

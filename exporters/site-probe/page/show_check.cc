@@ -72,10 +72,11 @@ void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& o
   for (auto& [cause, address] : check.causes) out.Add(kCheckCause, {site, name, cause->name, cause->is, address}, 1);
   if (!check.fresh) return;
   if (name != kPublicCheck) out.Add(kCheckFailureRatio, {site, name}, check.failure_ratio);
-  const CheckResult& last = *check.last;
+  const CheckResult& last = check.last.value();
   if (!last.passed()) out.Add(kFailureReason, {site, name, ReasonName(last.reason)}, 1);
   kLastAttempt.Add(out, {site, name}, last);
   for (std::size_t i = 0; i < last.phases.size(); ++i)
-    if (last.phases[i] > Duration::zero()) out.Add(kCheckPhase, {site, name, kCheckPhases[i]}, Seconds(last.phases[i]));
+    if (last.phases.at(i) > Duration::zero())
+      out.Add(kCheckPhase, {site, name, kCheckPhases.at(i)}, Seconds(last.phases.at(i)));
   for (auto& [dependency, up] : last.dependencies) out.Add(kDependency, {site, name, dependency}, up);
 }

@@ -8,7 +8,7 @@ namespace {
 // These are in the order of SiteMode and ResolverRole.
 const std::vector<std::string_view> kModes = {"normal",   "failing_over", "takeover", "failback",
                                               "degraded", "split",        "unknown"};
-constexpr std::string_view kRoles[] = {"clients", "authoritative", "other"};
+constexpr std::array<std::string_view, 3> kRoles = {"clients", "authoritative", "other"};
 
 const Metric kSiteInfo("site_info", Type::kInfo, "The sites by role: preferred or standby.", "target_site", "role");
 const Metric kObserver("site_observer_info", Type::kInfo,
@@ -57,7 +57,7 @@ const Metric kAddressUp(
     "target_site", "address");
 
 void ExportSite(const SiteSnapshot& site, const SitesSnapshot& snapshot, Samples& out) {
-  out.Add(kSiteInfo, {site.name, &site == &snapshot.sites.front() ? "preferred" : "standby"}, 1);
+  out.Add(kSiteInfo, {site.name, &site == &snapshot.sites.at(0) ? "preferred" : "standby"}, 1);
   site.service.Show(snapshot.now, {}, out);
   ShowSiteOfHolder(snapshot.all_clients.options(), site.name, site.name, out);
   for (auto& [address, up] : site.address_up) out.Add(kAddressUp, {site.name, address}, up);
@@ -92,7 +92,7 @@ const Metric kDnsFailures("site_dns_failures_total", Type::kCounter, "Queries th
 void ExportResolver(const ResolverSnapshot& resolver, const SitesSnapshot& snapshot, Samples& out) {
   const std::string& record = snapshot.record;
   const std::string& name = resolver.name;
-  out.Add(kResolver, {name, kRoles[static_cast<int>(resolver.role)]}, 1);
+  out.Add(kResolver, {name, kRoles.at(static_cast<std::size_t>(resolver.role))}, 1);
   for (auto& [reason, count] : resolver.failures) out.Add(kDnsFailures, {record, name, reason}, count);
   kDnsHistory.Add(out, {record, name}, resolver);
   if (resolver.destination.empty()) return;
@@ -100,7 +100,7 @@ void ExportResolver(const ResolverSnapshot& resolver, const SitesSnapshot& snaps
   for (auto& site : snapshot.sites) destinations.push_back(site.name);
   destinations.insert(destinations.end(), {kSeveralSites, kForeignAddress, kNoAddress});
   out.AddState(kDnsActive, {record, name, ""}, destinations, resolver.destination);
-  kDnsResponse.Add(out, {record, name}, *resolver.last);
+  kDnsResponse.Add(out, {record, name}, resolver.last.value());
 }
 
 const Metric kFailoverExpected("site_failover_expected_timestamp_seconds", Type::kGauge,
@@ -119,7 +119,7 @@ const Metric kPropagation("site_failover_propagation_seconds", Type::kGauge,
                           "Time from the change of the record until the resolver returned the new site.", "resolver");
 
 void ExportFailovers(const SitesSnapshot& snapshot, Samples& out) {
-  out.AddState(kMode, {""}, kModes, kModes[static_cast<std::size_t>(snapshot.mode)]);
+  out.AddState(kMode, {""}, kModes, kModes.at(static_cast<std::size_t>(snapshot.mode)));
   for (auto& [site, count] : snapshot.failovers.unexpected) out.Add(kUnexpected, {site}, count);
   const SiteSnapshot* in_record = snapshot.FindSite(snapshot.record_site);
   if (in_record != nullptr && in_record->failover_deadline && !in_record->failover_deadline->missed.IsUnknown())

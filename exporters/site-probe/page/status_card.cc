@@ -19,8 +19,8 @@ bool MayNeedCaFile(const std::optional<CheckResult>& result) {
 
 void AddCauses(const std::vector<Found>& causes, ReportCard& card) {
   for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + std::string(found.cause->is) + ".");
-  if (!causes.empty() && !causes.front().cause->do_now.empty())
-    card.rows.emplace_back("Do now", causes.front().cause->do_now);
+  if (!causes.empty() && !causes.at(0).cause->do_now.empty())
+    card.rows.emplace_back("Do now", causes.at(0).cause->do_now);
 }
 
 ReportCard CardWithCauses(Grade grade, std::string title, std::string lead, const std::vector<Found>& causes,
@@ -72,7 +72,7 @@ CardRow DownSitesRow(const std::vector<std::string>& down, const SitesSnapshot& 
 std::string DestinationText(const ResolverSnapshot& resolver) {
   const std::string& destination = resolver.destination;
   if (destination == kSeveralSites) return "several sites at once";
-  if (destination == kForeignAddress && !resolver.last->addresses.empty())
+  if (destination == kForeignAddress && !resolver.last.value().addresses.empty())
     return std::ranges::min(resolver.last->addresses) + ", which belongs to no site";
   if (destination == kForeignAddress) return "an address that belongs to no site";
   return destination == kNoAddress ? "no address" : destination;
@@ -128,7 +128,7 @@ ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& sna
                   "SiteDown"};
   // A name server that keeps this site has its own advice, and waiting would not help then.
   if (std::ranges::count(snapshot.name_server_faults, &kNameServerKeepsFailedSite, &Found::cause) == 0)
-    card.rows.emplace_back("Do now", up.empty() ? "Repair it." : FailoverAdvice(site, up.front(), snapshot));
+    card.rows.emplace_back("Do now", up.empty() ? "Repair it." : FailoverAdvice(site, up.at(0), snapshot));
   return card;
 }
 
@@ -156,7 +156,7 @@ ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
   if (snapshot.several_sites_in_dns) {
     card.rows.emplace_back("Do now", kRemoveAddress);
   } else if (!snapshot.name_server_faults.empty()) {
-    card.runbook = snapshot.name_server_faults.front().cause->runbook;
+    card.runbook = snapshot.name_server_faults.at(0).cause->runbook;
   } else if (is_cached) {
     card.rows.emplace_back("Do now", "Flush the cache of each resolver that still points to " + Joined(down) + ".");
   } else if (std::ranges::count(snapshot.resolvers, std::string(kForeignAddress), &ResolverSnapshot::destination) > 0) {
@@ -189,7 +189,7 @@ ReportCard ServiceUnknownCard(const SitesSnapshot& snapshot) {
   card.lead = active == nullptr ? "No site has given a conclusive response yet."
                                 : "Clients are sent to " + active->name +
                                       ", but the exporter cannot verify that they are served there.";
-  const SiteSnapshot& site = active != nullptr ? *active : snapshot.sites.front();
+  const SiteSnapshot& site = active != nullptr ? *active : snapshot.sites.at(0);
   const CheckSnapshot& check = site.public_check();
   AddCauses(site.causes, card);
   if (MayNeedCaFile(check.last)) card.rows.emplace_back("Do now", kConfigureCaFile);
@@ -239,7 +239,7 @@ ReportCard ServiceUpCard(const SitesSnapshot& snapshot) {
   const std::string lead = WhereClientsGo(snapshot);
   for (auto& site : snapshot.sites) {
     if (!site.up.IsYes() || site.causes.empty()) continue;
-    const Cause* worst = site.causes.front().cause;
+    const Cause* worst = site.causes.at(0).cause;
     const std::string title = is_up + (worst == &kSlow ? ", but slow" : ", but not for all clients");
     return CardWithCauses(Grade::kWarn, title, lead, site.causes, worst->runbook);
   }
@@ -271,7 +271,7 @@ ReportCard HeadlineCard(const SitesSnapshot& snapshot) {
   ReportCard card = ServiceCard(snapshot);
   const std::vector<Found>& faults = snapshot.name_server_faults;
   if (faults.empty()) return card;
-  const Cause* first = faults.front().cause;
+  const Cause* first = faults.at(0).cause;
   const char* but = first == &kAllNameServersFail ? ", but its name servers fail" : ", but its name servers disagree";
   if (card.grade == Grade::kGood)
     return CardWithCauses(Grade::kWarn, card.title + but, card.lead, faults, first->runbook);

@@ -11,7 +11,7 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Sites
   const std::vector<std::string> up = snapshot.SitesWith(true);
   if (up.empty()) return {};
   const bool active_is_up = std::count(up.begin(), up.end(), snapshot.active_site()) > 0;
-  const std::string site = active_is_up ? snapshot.active_site() : up.front();
+  const std::string site = active_is_up ? snapshot.active_site() : up.at(0);
   const auto found =
       std::ranges::find_if(forecasts, [&](auto& each) { return each.by == "site" && each.gone == site; });
   const Forecast& forecast = forecasts.at(found - forecasts.begin());
@@ -35,7 +35,7 @@ std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& s
     state = {"Down since " + ClockText(site.service.Summary(snapshot.now).down_unix_seconds, snapshot.now), true};
     could_take_over = {"no: " + std::string(last ? ReasonWords(last->reason) : "it fails"), true};
   }
-  return {{site.name, false, site.addresses.front()}, state, serves, could_take_over};
+  return {{site.name, false, site.addresses.at(0)}, state, serves, could_take_over};
 }
 
 // Absent if the check needs no attention.
@@ -43,7 +43,7 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
   if (!check.causes.empty()) {
     std::vector<std::string> addresses;
     for (auto& found : check.causes) addresses.push_back(found.who);
-    return ReportCell{std::string(check.causes.front().cause->is), !check.up.IsUnknown(), Joined(addresses)};
+    return ReportCell{std::string(check.causes.at(0).cause->is), !check.up.IsUnknown(), Joined(addresses)};
   }
   if (!check.last) return ReportCell{"not checked yet"};
   if (!check.fresh) return ReportCell{"no recent result"};
@@ -51,8 +51,8 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
     return ReportCell{absl::StrFormat("at least %.0f %% of the attempts fail", 100 * check.failure_ratio), true};
   const std::optional<double> warning = check.certificate_warning_unix_seconds;
   if (warning && *warning < now.unix_seconds)
-    return ReportCell{"a certificate expires: " + ClockText(check.certificate->chain_not_after_unix_seconds, now),
-                      true};
+    return ReportCell{
+        "a certificate expires: " + ClockText(check.certificate.value().chain_not_after_unix_seconds, now), true};
   return std::nullopt;
 }
 
@@ -98,7 +98,7 @@ Report SitesReport(const SitesSnapshot& snapshot) {
                 {snapshot.all_clients.Day("All clients", snapshot.now)},
                 NewestFirst(Events(snapshot))};
   for (auto& site : snapshot.sites) {
-    report.tables.front().rows.push_back(SiteRow(site, snapshot));
+    report.tables.at(0).rows.push_back(SiteRow(site, snapshot));
     ReportTable checks = CheckTable("Checks of " + site.name, site.checks, snapshot.now);
     if (!checks.rows.empty()) report.tables.push_back(std::move(checks));
     report.strips.push_back(site.service.Day(site.name, snapshot.now));
