@@ -280,6 +280,14 @@ TEST(Rules, OnlyWhoKeepsAPaceRests) {
     }
 }
 
+// An error that is rebuilt from its code and its message loses its NetworkFault. Named() and Reworded() keep it.
+TEST(Rules, RewordedErrorsKeepTheirKind) {
+  for (auto& source : All()) {
+    if (source.In("tests") || source.path == "common/system/errors.cc") continue;
+    for (auto& line : source.lines) EXPECT_EQ(line.find(".code(),"), line.npos) << source.path << ": " << line;
+  }
+}
+
 // Locks are taken through Guarded, so that data cannot be reached without them.
 TEST(Rules, LocksAreGuarded) {
   for (auto& source : All()) {

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "common/log.h"
+#include "common/system/errors.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/credential_process.h"
 #include "exporters/backup-status/listed_file.h"
@@ -36,7 +37,7 @@ Bucket::Bucket(S3Options options, FileNames names)
 
 absl::Status Bucket::Named(const absl::Status& status) const {
   if (absl::IsUnimplemented(status)) return status;  // This concerns the object, not the bucket.
-  return absl::Status(status.code(), "bucket " + options_.bucket + ": " + std::string(status.message()));
+  return ::Named("bucket " + options_.bucket, status);
 }
 
 absl::StatusOr<S3Keys> Bucket::Keys(const Deadline& deadline) const {

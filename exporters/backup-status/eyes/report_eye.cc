@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "common/system/descriptor.h"
+#include "common/system/errors.h"
 #include "common/system/file.h"
+#include "common/system/network_fault.h"
 #include "exporters/backup-status/evidence.h"
 
 namespace {
@@ -26,10 +28,9 @@ absl::StatusOr<std::optional<RunReport>> ReportEye::ReadNow() const {
   struct stat s {};
   if (stat((file_ + ".json").c_str(), &s) != 0 && errno == ENOENT) return std::nullopt;
   auto text = ReadFile(file_ + ".json", kMaxReport);
-  if (!text.ok()) return absl::Status(text.status().code(), file_ + ".json " + std::string(text.status().message()));
+  if (!text.ok()) return Reworded(text.status(), file_ + ".json " + std::string(text.status().message()));
   auto report = ReadRunReport(*text);
-  if (!report.ok())
-    return absl::Status(report.status().code(), file_ + ".json: " + std::string(report.status().message()));
+  if (!report.ok()) return Named(file_ + ".json", report.status());
   return *std::move(report);
 }
 

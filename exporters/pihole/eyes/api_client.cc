@@ -1,6 +1,7 @@
 #include "exporters/pihole/eyes/api_client.h"
 
 #include "common/net/net.h"
+#include "common/system/network_fault.h"
 #include "exporters/pihole/eyes/auth_answer.h"
 
 namespace {
@@ -47,7 +48,7 @@ absl::Status ApiClient::Explained(const absl::Status& status) const {
   const char* hint = state_ == ApiState::kTlsError
                          ? " (no TLS on that port: try http://, and check that webserver.acl allows this host)"
                          : " (try https://, and check that webserver.acl allows this host)";
-  return absl::Status(status.code(), std::string(status.message()) + hint);
+  return Reworded(status, std::string(status.message()) + hint);
 }
 
 absl::StatusOr<HttpReply> ApiClient::Ask(const Request& request, const Deadline& deadline) {

@@ -1,6 +1,7 @@
 #include "exporters/pihole/eyes/legacy_poll.h"
 
 #include "common/json.h"
+#include "common/system/errors.h"
 #include "exporters/pihole/eyes/api_answers.h"
 
 namespace {
@@ -53,7 +54,7 @@ absl::Status LegacyPoll::Poll(const Deadline& deadline, ApiSnapshot& snapshot) {
   auto fail = [&](ApiState state, const absl::Status& status) {
     client_.set_state(state);
     Forget(snapshot);
-    return absl::Status(status.code(), client_.url() + ": " + std::string(status.message()));
+    return Named(client_.url(), status);
   };
   auto token = Token();
   if (!token.ok()) return fail(ApiState::kAuthFailed, token.status());

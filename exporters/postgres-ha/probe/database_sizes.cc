@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "common/system/errors.h"
 
 namespace {
 
@@ -54,8 +55,7 @@ absl::Status DatabaseSizes::AddTo(ProbePage& out, Instant now) const {
   for (auto& [oid, database] : databases_) {
     if (database.bytes && now - database.measured_at < kSizeLifetime)
       out.Add(kDatabaseSize, {{"datname", database.name}}, *database.bytes);
-    if (!database.status.ok())
-      first_error.Update({database.status.code(), database.name + ": " + std::string(database.status.message())});
+    if (!database.status.ok()) first_error.Update(Named(database.name, database.status));
   }
   return first_error;
 }

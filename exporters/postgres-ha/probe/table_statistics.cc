@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "common/system/errors.h"
+
 namespace {
 
 // It is under a minute, so that each scrape reads the tables if Prometheus scrapes once a minute.
@@ -174,8 +176,7 @@ void TableStatistics::Record(const Reading& reading, const Results& results, Ins
 absl::Status TableStatistics::AddTo(ProbePage& out, Instant now) const {
   absl::Status first_error;
   for (auto& [name, database] : databases_) {
-    if (!database.status.ok())
-      first_error.Update({database.status.code(), name + ": " + std::string(database.status.message())});
+    if (!database.status.ok()) first_error.Update(Named(name, database.status));
     if (now - database.due_at > kLongestOverdue) continue;
     for (auto& table : database.results) out.AddTable(table);
   }
