@@ -110,7 +110,8 @@ endfunction()
 
 add_executable(test-exporter common/test_exporter.cc)
 target_link_libraries(test-exporter PRIVATE flags common)
-tests_of(common 6 compile_first OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads prometheus-cpp::core)
+tests_of(common 6 compile_first OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads prometheus-cpp::core
+  PkgConfig::SECCOMP)
 target_compile_definitions(common_test PRIVATE TEST_EXPORTER="$<TARGET_FILE:test-exporter>")
 add_dependencies(common_test test-exporter)
 tests_of(pihole 6 compile_first OpenSSL::SSL OpenSSL::Crypto Threads::Threads)

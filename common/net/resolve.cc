@@ -289,6 +289,7 @@ bool IsIpv6(const std::string& address) { return address.find(':') != address.np
 bool HasRouteTo(const std::string& address) {
   const bool v6 = IsIpv6(address);
   Descriptor s(socket(v6 ? AF_INET6 : AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  if (!s.open()) return errno != EAFNOSUPPORT;  // A lack of descriptors says nothing about the route.
   sockaddr_in6 to6{};
   sockaddr_in to4{};
   to6.sin6_family = AF_INET6, to4.sin_family = AF_INET;
@@ -298,7 +299,7 @@ bool HasRouteTo(const std::string& address) {
   const sockaddr* to = v6 ? reinterpret_cast<sockaddr*>(&to6) : reinterpret_cast<sockaddr*>(&to4);
   if (connect(s.fd(), to, v6 ? sizeof to6 : sizeof to4) == 0) return true;
   // EADDRNOTAVAIL is the error where IPv6 is disabled, as in many containers.
-  return errno != ENETUNREACH && errno != EAFNOSUPPORT && errno != EADDRNOTAVAIL;
+  return errno != ENETUNREACH && errno != EADDRNOTAVAIL;
 }
 
 }  // namespace

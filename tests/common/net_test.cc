@@ -2,6 +2,7 @@
 #include "common/net/net.h"
 
 #include <fcntl.h>
+#include <seccomp.h>
 
 #include <fstream>
 
@@ -201,6 +202,30 @@ ISOLATED_TEST(DialIsolated, AnAddressWithoutARouteDoesNotHideTheFaultOfAnother) 
   const auto filling = Fill("127.0.0.1", silent.port);
   const absl::Status timed_out = Dial("both", silent.port, Deadline::In(1s)).status();
   CHECK_THAT(!timed_out.ok() && !IsWithoutRoute(timed_out));
+}
+
+void CheckThatOnlyIpv4Counts() {
+  std::ofstream("/etc/hosts") << "127.0.0.1 both\n2001:db8::1 both\n";
+  const auto addresses = Resolve("both", Deadline::In(20s));
+  CHECK_THAT(addresses.ok() && addresses->size() == 2);
+  const int closed = Listen("127.0.0.1", 0, 8).port;
+  CHECK_THAT(IsRefused(Dial("both", closed, Deadline::In(20s)).status()));
+  CHECK_THAT(!HasRoute("::1"));
+}
+
+ISOLATED_TEST(DialIsolated, DisabledIpv6DoesNotHideARefusal) {
+  std::ofstream("/proc/sys/net/ipv6/conf/all/disable_ipv6") << "1";
+  CheckThatOnlyIpv4Counts();
+}
+
+// With ipv6.disable=1 or systemd's RestrictAddressFamilies, even the creation of a socket fails.
+ISOLATED_TEST(DialIsolated, AKernelWithoutIpv6DoesNotHideARefusal) {
+  scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+  const scmp_arg_cmp is_ipv6{.arg = 0, .op = SCMP_CMP_EQ, .datum_a = AF_INET6, .datum_b = 0};
+  CHECK_THAT(seccomp_rule_add_array(filter, SCMP_ACT_ERRNO(EAFNOSUPPORT), SCMP_SYS(socket), 1, &is_ipv6) == 0);
+  CHECK_THAT(seccomp_load(filter) == 0);
+  seccomp_release(filter);
+  CheckThatOnlyIpv4Counts();
 }
 
 ISOLATED_TEST(DialIsolated, NeverTalksToItself) {
