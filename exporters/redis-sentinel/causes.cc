@@ -169,7 +169,8 @@ constexpr Cause kSentinelsInTilt{
     "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible};
 constexpr Cause kSentinelsDisagree{"disagreement", "the Sentinels disagree on which node is the master", "",
                                    "RedisSentinelsDisagree"};
-constexpr Cause kNoEligibleReplica{"no_eligible_replica", "no replica is eligible for promotion", "",
+constexpr Cause kNoEligibleReplica{"no_eligible_replica",
+                                   "no replica is eligible for promotion, or too few Sentinels know one", "",
                                    kFailoverNotPossible};
 constexpr Cause kUnsyncedReplica{
     "unsynced_replica",
