@@ -8,15 +8,8 @@
 
 namespace {
 
-constexpr long kFoldersWithoutDump = 3;  // How deep dumps are expected in an archive that has none.
-
 bool HasEnding(std::string_view name, std::initializer_list<std::string_view> endings) {
   return std::any_of(endings.begin(), endings.end(), [&](std::string_view ending) { return name.ends_with(ending); });
-}
-
-long FoldersIn(std::string_view name) {
-  if (name.starts_with("./")) name.remove_prefix(2);
-  return std::count(name.begin(), name.end(), '/');
 }
 
 }  // namespace
@@ -69,10 +62,4 @@ bool IsPartOfDirectoryDump(std::string_view name) {
 bool HasRows(std::string_view name) {
   name = BaseName(name);
   return IsPartOfDirectoryDump(name) && name[0] >= '0' && name[0] <= '9';
-}
-
-void DumpDepth::AddDump(std::string_view member) { deepest_ = std::max(deepest_, std::optional(FoldersIn(member))); }
-
-bool DumpDepth::Covers(std::string_view member) const {
-  return FoldersIn(member) <= deepest_.value_or(kFoldersWithoutDump);
 }

@@ -32,16 +32,3 @@ std::optional<std::string_view> TarStemOf(std::string_view name);
 bool IsPartOfDirectoryDump(std::string_view name);
 // Whether such a file holds the rows of a table, as opposed to a table of contents or large objects.
 bool HasRows(std::string_view name);
-
-// A failed `pg_dump >dump.sql` leaves an empty file where the dumps are. An empty member of an archive that lies deeper
-// than every dump belongs to an application, such as a migration that does nothing.
-class DumpDepth {
- public:
-  // Records a member that holds a database. A dump of only roles does not count, because it often lies higher.
-  void AddDump(std::string_view member);
-  // Whether an empty member that is named like a dump means that the backup has failed.
-  bool Covers(std::string_view member) const;
-
- private:
-  std::optional<long> deepest_;
-};

@@ -60,7 +60,7 @@ void ArchiveMembers::NoteStructure() {
   const std::string folder = name_.substr(0, name_.size() - BaseName(name_).size());
   if (names_.size() < kMaxMembers) {
     names_.insert(WithoutCompression(name_));
-    folders_.try_emplace(folder, true).first->second &= IsPartOfDirectoryDump(name_);
+    layout_.AddFile(name_);
   }
   if (BaseName(name_) == "toc.dat")
     for (auto& part : PartsInToc(text_)) required_parts_.insert(folder + part);
@@ -88,7 +88,7 @@ Finding ArchiveMembers::Valid(std::int64_t bytes) const {
 void ArchiveMembers::NoteFinding(Finding found) {
   // The archive is intact, so the member was cut off before it was added.
   if (found.state == FileState::kTruncated) found.state = FileState::kIncomplete;
-  const bool is_toc = BaseName(name_) == "toc.dat" && (text_.empty() || IsToc(text_));
+  const bool is_toc = IsTocMember(name_, text_);
   const bool is_temporary = BaseName(name_).starts_with("temp-") && name_.ends_with(".rdb");  // Redis was saving.
   const Payload payload = is_temporary                          ? Payload::kNone
                           : is_toc || IsPartOfBaseBackup(name_) ? Payload::kPostgres
@@ -103,7 +103,7 @@ void ArchiveMembers::NoteFinding(Finding found) {
 
   if (!is_opaque) payload_ = std::max(payload_, payload);
   if (IsPiholeSettings(name_) && member_bytes_ > 0) payload_ = std::max(payload_, Payload::kPihole);
-  if (!is_opaque && payload == Payload::kPostgres && !member_->has_only_globals()) dump_depth_.AddDump(name_);
+  if (!is_opaque && payload == Payload::kPostgres && !member_->has_only_globals()) layout_.AddDump(name_);
   if (!IsBroken(found.state) || is_temporary) return;
   const bool is_broken_dump = is_toc || member_->payload() != Payload::kNone;
   if (is_broken_dump || (is_named_so && found.kind == FindingKind::kErrorOutput)) {
@@ -121,10 +121,7 @@ std::optional<Finding> ArchiveMembers::MissingPart() const {
   for (auto& part : required_parts_)
     if (auto broken = broken_parts_.find(part); broken != broken_parts_.end()) return broken->second;
   if (names_.size() >= kMaxMembers) return std::nullopt;
-  // pg_dump writes the table of contents of a directory last.
-  for (auto& [folder, is_dump] : folders_)
-    if (is_dump && !names_.contains(folder + "toc.dat"))
-      return Finding{FileState::kIncomplete, 0, {}, folder + "toc.dat is missing"};
+  if (auto toc = layout_.MissingToc()) return Finding{FileState::kIncomplete, 0, {}, *toc + " is missing"};
   for (auto& part : required_parts_)
     if (!names_.contains(part)) return Finding{FileState::kIncomplete, 0, {}, part + " is missing"};
   return std::nullopt;
@@ -136,7 +133,7 @@ Finding ArchiveMembers::Finish(const std::string& format, std::int64_t bytes) co
   if (names_.empty() && !opaque_) return {FileState::kEmpty, 0, {}, "no file is in the " + format + " archive"};
   if (auto missing = MissingPart()) return *missing;
   const bool is_base_backup = names_.contains("backup_label");
-  if (suspect_ && !is_base_backup && dump_depth_.Covers(suspect_->name)) return suspect_->finding;
+  if (suspect_ && !is_base_backup && layout_.IsAmongDumps(suspect_->name)) return suspect_->finding;
   if (names_.size() >= kMaxMembers && !required_parts_.empty())
     return {FileState::kNotCheckable, bytes, {}, "a directory-format dump in an archive of more than 100000 files"};
   const bool has_wanted_dump =

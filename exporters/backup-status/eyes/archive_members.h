@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/dumps/archive_layout.h"
 #include "common/dumps/names.h"
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/file_state.h"
@@ -61,7 +62,7 @@ class ArchiveMembers {
   std::int64_t member_bytes_ = 0;
 
   Payload payload_ = Payload::kNone;
-  DumpDepth dump_depth_;
+  ArchiveLayout layout_;
   std::optional<Finding> broken_;
   std::optional<Suspect> suspect_;   // The shallowest member that is named like a dump, but is empty or damaged.
   std::optional<Finding> opaque_;    // About a member that may be a dump, but cannot be checked.
@@ -70,7 +71,6 @@ class ArchiveMembers {
   bool has_undated_data_ = false;
 
   std::set<std::string> names_;                  // Without the endings of compressions.
-  std::map<std::string, bool> folders_;          // Whether each holds nothing but parts of a directory-format dump.
   std::map<std::string, Finding> broken_parts_;  // They matter only if a table of contents names them.
   std::set<std::string> required_parts_;
 };

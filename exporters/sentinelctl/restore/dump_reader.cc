@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "common/dumps/archive_layout.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/unpack.h"
@@ -20,7 +21,7 @@ absl::StatusOr<Dump::Scope> ScopeOfClusterDump(const FilteredFile& sql) {
   if (!head.ok()) return head.status();
   if (head->size() == kMaxGlobalsBytes || head->find("\n\\connect ") != head->npos) return Dump::Scope::kCluster;
   if (FindLine(*head, kDatabaseDumpLine) != head->npos) return Dump::Scope::kCluster;
-  if (head->find("\n-- PostgreSQL database cluster dump complete") != head->npos) return Dump::Scope::kGlobals;
+  if (head->find("\n" + std::string(kClusterDumpLine) + " complete") != head->npos) return Dump::Scope::kGlobals;
   return absl::DataLossError("it has no end: it was cut off");
 }
 
@@ -94,7 +95,7 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
   if (!members.ok()) return members.status();
 
   std::vector<Dump> dumps;
-  DumpDepth dump_depth;
+  ArchiveLayout layout;
   std::vector<const UnpackedMember*> empty_members;
   for (const UnpackedMember& member : *members) {
     const std::filesystem::path path = member.path;
@@ -103,7 +104,7 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
     const BackupFile copy{file.name + " (" + member.name + ")", path, modified_at};
     if (path.filename() == "toc.dat") {
       dumps.push_back(DirectoryDump({copy.name, path.parent_path(), modified_at, true}));
-      dump_depth.AddDump(member.name);
+      layout.AddDump(member.name);
     }
     // The tar format has a script restore.sql, which only refers to the data files.
     std::error_code ignored;
@@ -118,7 +119,7 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
     const auto found = decoded.ok() ? DumpsInFile(copy, *decoded, depth + 1) : decoded.status();
     if (found.ok()) {
       dumps.insert(dumps.end(), found->begin(), found->end());
-      if (found->back().scope != Dump::Scope::kGlobals) dump_depth.AddDump(member.name);
+      if (found->back().scope != Dump::Scope::kGlobals) layout.AddDump(member.name);
     } else if (format == FileFormat::kEmpty && IsNamedLikeDump(member.name)) {
       empty_members.push_back(&member);
     } else if (!absl::IsNotFound(found.status()) && (IsNamedLikeDump(member.name) || path.extension() == ".tar")) {
@@ -128,7 +129,7 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
     }
   }
   for (const UnpackedMember* member : empty_members) {
-    if (dump_depth.Covers(member->name)) return absl::DataLossError(member->name + ": it is empty");
+    if (layout.IsAmongDumps(member->name)) return absl::DataLossError(member->name + ": it is empty");
     PrintProgress("ignoring " + file.name + " (" + member->name + "): it is empty");
   }
   if (dumps.empty()) return absl::NotFoundError("the archive contains no dump");

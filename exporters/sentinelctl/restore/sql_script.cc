@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "common/dumps/signatures.h"
+
 namespace sentinelctl::restore {
 namespace {
 
@@ -123,7 +125,7 @@ void SqlScript::TakeLineComment() {
   const std::string_view comment = rest_.substr(0, rest_.find_first_of("\r\n"));
   rest_.remove_prefix(comment.size());
   if (!statement_.text.empty()) return;
-  for (const std::string_view title : {"-- PostgreSQL database dump", "-- PostgreSQL database cluster dump"}) {
+  for (const std::string_view title : {kDatabaseDumpLine, kClusterDumpLine}) {
     if (comment == title) ++dumps_begun_;
     if (comment.starts_with(title) && comment.substr(title.size()) == " complete") ++dumps_completed_;
   }
