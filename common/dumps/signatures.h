@@ -55,3 +55,6 @@ enum class FileFormat {
 };
 // `head` needs kFormatHeadBytes unless the file is shorter.
 FileFormat FormatOf(std::string_view head);
+inline bool IsDumpFormat(FileFormat format) {
+  return format == FileFormat::kDatabaseSql || format == FileFormat::kClusterSql || format == FileFormat::kCustom;
+}

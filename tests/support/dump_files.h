@@ -31,6 +31,14 @@ inline std::vector<DumpFile> DumpFiles() {
       {"EmptyEncryptedDump", "touch b.sql.gz.age; zip -q x.zip a.sql b.sql.gz.age", false},
       {"ErrorMessageInArchive", "echo 'pg_dump: error: denied' >b.sql; tar cf x.tar a.sql b.sql", false},
       {"ZerosInArchive", "head -c 9000 /dev/zero >b.dump; tar cf x.tar a.sql b.dump", false},
+      {"DirectoryDumpWithoutToc", "printf '1\\n\\n\\n' | gzip >db/3001.dat.gz; tar cf x.tar a.sql db", false},
+      {"TocOfApplication", "echo chapters >db/toc.dat; tar cf x.tar a.sql db", true},
+      {"TarCutBetweenMembers", "tar cf x.tar a.sql roles.sql; truncate -s 1024 x.tar", false},
+      {"TarWithoutPadding", "tar -b 1 -cf x.tar a.sql", true},
+      {"CutDumpWithAnotherName", "gzip <a.sql >b.gz; truncate -s -12 b.gz; tar cf x.tar a.sql b.gz", false},
+      {"CutRolesWithAnotherName", "head -n 4 roles.sql >globals; tar cf x.tar a.sql globals", false},
+      {"CutHiddenDump", "head -n 4 a.sql >.b.sql.Ab12Cd; tar cf x.tar a.sql .b.sql.Ab12Cd", false},
+      {"CutLog", "seq 999 | gzip >log.gz; truncate -s -99 log.gz; tar cf x.tar a.sql log.gz", true},
       {"ErrorMessage", "echo 'pg_dump: error: denied' | gzip >x.sql.gz", false},
   };
   for (const std::string ending : {"sql", "psql", "pgsql", "dump", "pgdump", "dmp", "backup", "custom"})

@@ -111,6 +111,8 @@ Finding ContentsCheck::Judge() {
     Begin();
     if (broken_.state == FileState::kValid) Take(head_);
   }
+  // The contents are finished even if their compression is broken, so that payload() recognises a dump that ends early.
+  Finding in = inner_ ? inner_->Finish() : Finding();
   if (broken_.state != FileState::kValid) return broken_;
   if (decoder_ && !decoder_->complete()) return {FileState::kTruncated, bytes_};
   // pg_dump writes blank lines after the rows of each table, even of an empty one.
@@ -118,7 +120,6 @@ Finding ContentsCheck::Judge() {
     return {FileState::kIncomplete, bytes_, {}, "its last rows are missing"};
   if (is_table_data_) return {FileState::kValid, bytes_};
   if (inner_) {
-    Finding in = inner_->Finish();
     // The compression is intact, so the contents were cut off before they were compressed.
     if (in.state == FileState::kTruncated) in.state = FileState::kIncomplete;
     return in;

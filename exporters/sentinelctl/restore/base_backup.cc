@@ -21,6 +21,7 @@
 #include "exporters/sentinelctl/restore/decode.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/physical_backup.h"
+#include "exporters/sentinelctl/restore/unpack.h"
 #include "exporters/sentinelctl/restore/workspace.h"
 
 namespace sentinelctl::restore {
@@ -38,11 +39,6 @@ struct BaseBackup {
   Layout layout = Layout::kPlain;
   double finished_at = 0;
 };
-
-absl::Status TarError(archive* reader) {
-  const char* reason = archive_error_string(reader);
-  return absl::DataLossError(std::string("it is damaged or cut off: ") + (reason != nullptr ? reason : ""));
-}
 
 absl::Status ExtractMember(archive* reader, archive_entry* entry, const std::filesystem::path& folder) {
   const bool is_folder = archive_entry_filetype(entry) == AE_IFDIR;
@@ -63,7 +59,7 @@ absl::Status ExtractMember(archive* reader, archive_entry* entry, const std::fil
   if (!file.open()) return FileError("write", path);
   if (archive_read_data_into_fd(reader, file.fd()) == ARCHIVE_OK) return absl::OkStatus();
   errno = archive_errno(reader);
-  return errno == ENOSPC || errno == EDQUOT ? FileError("write", path) : TarError(reader);
+  return errno == ENOSPC || errno == EDQUOT ? FileError("write", path) : ArchiveError(reader);
 }
 
 // Extracts the folders and regular files of a tar archive into `folder`, which must contain no link. It creates none
@@ -71,13 +67,11 @@ absl::Status ExtractMember(archive* reader, archive_entry* entry, const std::fil
 absl::Status ExtractTar(std::FILE* input, const std::string& folder) {
   const std::unique_ptr<archive, decltype(&archive_read_free)> reader(archive_read_new(), archive_read_free);
   archive_read_support_format_tar(reader.get());
-  if (archive_read_open_FILE(reader.get(), input) != ARCHIVE_OK) return TarError(reader.get());
+  if (archive_read_open_FILE(reader.get(), input) != ARCHIVE_OK) return ArchiveError(reader.get());
   while (true) {
-    archive_entry* entry = nullptr;
-    const int result = archive_read_next_header(reader.get(), &entry);
-    if (result == ARCHIVE_EOF) return absl::OkStatus();
-    if (result != ARCHIVE_OK && result != ARCHIVE_WARN) return TarError(reader.get());
-    if (absl::Status extracted = ExtractMember(reader.get(), entry, folder); !extracted.ok()) return extracted;
+    const auto entry = NextMember(reader.get());
+    if (!entry.ok() || *entry == nullptr) return entry.status();
+    if (absl::Status extracted = ExtractMember(reader.get(), *entry, folder); !extracted.ok()) return extracted;
   }
 }
 

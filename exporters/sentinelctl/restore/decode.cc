@@ -37,30 +37,40 @@ std::optional<Command> DecryptCommand(const Options& options, const std::vector<
       .name = "--decrypt", .words = {"/bin/sh", "-c", options.decrypt}, .environment = environment, .directory = ""};
 }
 
-absl::StatusOr<Decoded> Decode(const Workspace& workspace, const std::optional<Command>& decrypt,
-                               const std::string& path) {
+Decoded DecodePartly(const Workspace& workspace, const std::optional<Command>& decrypt, const std::string& path) {
   FilteredFile contents{path};
   bool may_decrypt = decrypt && !IsNamedLikeSideFile(path);
   bool decrypts_on_trial = false;
   while (contents.filters.size() <= kMaxFilters) {
-    const auto head = ReadHead(contents, kFormatHeadBytes);
-    if (!head.ok()) return decrypts_on_trial ? absl::NotFoundError(head.status().message()) : head.status();
-    const FileFormat format = FormatOf(*head);
+    auto stream = DumpStream::Open(contents);
+    if (!stream.ok()) return {contents, FileFormat::kUnknown, stream.status()};
+    std::string head;
+    const absl::Status read = stream->ReadInto(head, kFormatHeadBytes);
+    const FileFormat format = FormatOf(head);
+    if (!read.ok()) return {contents, format, decrypts_on_trial ? absl::NotFoundError(read.message()) : read};
     decrypts_on_trial = may_decrypt && format == FileFormat::kUnknown;
     if (format == FileFormat::kCompressed) {
-      std::vector<std::string> words = DecompressorFor(*CompressionOf(path, *head));
+      std::vector<std::string> words = DecompressorFor(*CompressionOf(path, head));
       const auto program = FindProgram(words[0]);
-      if (!program.ok()) return program.status();
+      if (!program.ok()) return {contents, format, program.status()};
       words[0] = *program;
       contents.filters.push_back(workspace.sandbox.Confined(words, {}));
     } else if (decrypts_on_trial || (may_decrypt && format == FileFormat::kEncrypted)) {
       contents.filters.push_back(*decrypt);
       may_decrypt = false;
     } else {
-      return Decoded{contents, format};
+      return {contents, format};
     }
   }
-  return absl::DataLossError("it has more than " + std::to_string(kMaxFilters) + " layers of compression");
+  return {contents, FileFormat::kCompressed,
+          absl::DataLossError("it has more than " + std::to_string(kMaxFilters) + " layers of compression")};
+}
+
+absl::StatusOr<Decoded> Decode(const Workspace& workspace, const std::optional<Command>& decrypt,
+                               const std::string& path) {
+  Decoded decoded = DecodePartly(workspace, decrypt, path);
+  if (!decoded.error.ok()) return decoded.error;
+  return decoded;
 }
 
 absl::StatusOr<std::string> ReadHead(const FilteredFile& contents, std::size_t bytes) {

@@ -15,6 +15,7 @@ namespace sentinelctl::restore {
 struct Decoded {
   FilteredFile contents;
   FileFormat format;
+  absl::Status error{};  // Only DecodePartly sets it.
 };
 
 // The command of --decrypt, if that was given. It runs as the caller, in the caller's `environment`.
@@ -23,6 +24,8 @@ std::optional<Command> DecryptCommand(const Options& options, const std::vector<
 // Finds the filters that yield the contents. NotFound means that a file of an unknown format did not decrypt.
 absl::StatusOr<Decoded> Decode(const Workspace& workspace, const std::optional<Command>& decrypt,
                                const std::string& path);
+// Likewise, but after an error it still reports the format of the bytes that were decoded.
+Decoded DecodePartly(const Workspace& workspace, const std::optional<Command>& decrypt, const std::string& path);
 
 absl::StatusOr<std::string> ReadHead(const FilteredFile& contents, std::size_t bytes);
 // Writes the contents to a new file, which replaces any file or link at `path`.

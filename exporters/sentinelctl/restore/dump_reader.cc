@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "common/dumps/archive_layout.h"
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"
 #include "exporters/sentinelctl/restore/unpack.h"
@@ -90,19 +89,19 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
   if (!folder.ok()) return folder.status();
   auto stream = DumpStream::Open(contents);
   if (!stream.ok()) return stream.status();
-  const auto members = UnpackDumps(stream->file(), *folder);
+  auto unpacked = UnpackDumps(stream->file(), *folder);
   if (absl::Status finished = stream->Finish(); !finished.ok()) return finished;
-  if (!members.ok()) return members.status();
+  if (!unpacked.ok()) return unpacked.status();
+  ArchiveLayout& layout = unpacked->layout;
 
   std::vector<Dump> dumps;
-  ArchiveLayout layout;
   std::vector<const UnpackedMember*> empty_members;
-  for (const UnpackedMember& member : *members) {
+  for (const UnpackedMember& member : unpacked->members) {
     const std::filesystem::path path = member.path;
     const double modified_at =
         member.modified_at > 0 ? std::min(member.modified_at, file.modified_at) : file.modified_at;
     const BackupFile copy{file.name + " (" + member.name + ")", path, modified_at};
-    if (path.filename() == "toc.dat") {
+    if (member.is_toc) {
       dumps.push_back(DirectoryDump({copy.name, path.parent_path(), modified_at, true}));
       layout.AddDump(member.name);
     }
@@ -112,19 +111,22 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
     if (IsPartOfDirectoryDump(path.filename().string()) || (is_beside_toc && path.filename() == "restore.sql"))
       continue;
 
-    const auto decoded = Decode(workspace_, decrypt_, copy.path);
-    const FileFormat format = decoded.ok() ? decoded->format : FileFormat::kUnknown;
+    const Decoded decoded = DecodePartly(workspace_, decrypt_, copy.path);
+    const FileFormat format = decoded.error.ok() ? decoded.format : FileFormat::kUnknown;
     if (format == FileFormat::kErrorOutput && IsNamedLikeDump(member.name))
       return absl::DataLossError(member.name + ": it is the output of a failed command, not a dump");
-    const auto found = decoded.ok() ? DumpsInFile(copy, *decoded, depth + 1) : decoded.status();
+    const auto found = decoded.error.ok() ? DumpsInFile(copy, decoded, depth + 1) : decoded.error;
+    const bool is_broken = !found.ok() && !absl::IsNotFound(found.status());
+    const bool should_restore =
+        IsNamedLikeDump(member.name) || IsDumpFormat(decoded.format) || decoded.format == FileFormat::kArchive;
     if (found.ok()) {
       dumps.insert(dumps.end(), found->begin(), found->end());
       if (found->back().scope != Dump::Scope::kGlobals) layout.AddDump(member.name);
     } else if (format == FileFormat::kEmpty && IsNamedLikeDump(member.name)) {
       empty_members.push_back(&member);
-    } else if (!absl::IsNotFound(found.status()) && (IsNamedLikeDump(member.name) || path.extension() == ".tar")) {
+    } else if (is_broken && should_restore) {
       return Named(member.name, found.status());
-    } else if (IsNamedLikeDump(member.name)) {
+    } else if (IsNamedLikeDump(member.name) || (is_broken && format != FileFormat::kEmpty)) {
       PrintProgress("ignoring " + copy.name + ": " + std::string(found.status().message()));
     }
   }
@@ -132,8 +134,13 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
     if (layout.IsAmongDumps(member->name)) return absl::DataLossError(member->name + ": it is empty");
     PrintProgress("ignoring " + file.name + " (" + member->name + "): it is empty");
   }
-  if (dumps.empty()) return absl::NotFoundError("the archive contains no dump");
-  return dumps;
+  for (const std::string& name : unpacked->unopened)
+    if (layout.IsAmongDumps(name))
+      PrintProgress("ignoring " + file.name + " (" + name + "): the drill does not open nested archives");
+  if (const auto toc = layout.MissingToc()) return absl::DataLossError(*toc + " is missing");
+  if (!dumps.empty()) return dumps;
+  return absl::NotFoundError(unpacked->unopened.empty() ? "the archive contains no dump"
+                                                        : "the archive contains no dump outside its nested archives");
 }
 
 absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInFile(const BackupFile& file, const Decoded& decoded, int depth) {

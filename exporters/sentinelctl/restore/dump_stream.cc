@@ -30,11 +30,15 @@ absl::StatusOr<DumpStream> DumpStream::Open(const FilteredFile& source) {
 }
 
 absl::StatusOr<std::string> DumpStream::Read(std::size_t bytes) {
-  std::string text(bytes, '\0');
-  text.resize(std::fread(text.data(), 1, bytes, file()));
-  if (text.size() == bytes) return text;
-  if (absl::Status finished = Finish(); !finished.ok()) return finished;
+  std::string text;
+  if (absl::Status read = ReadInto(text, bytes); !read.ok()) return read;
   return text;
+}
+
+absl::Status DumpStream::ReadInto(std::string& text, std::size_t bytes) {
+  text.resize(bytes);
+  text.resize(std::fread(text.data(), 1, bytes, file()));
+  return text.size() == bytes ? absl::OkStatus() : Finish();
 }
 
 absl::Status DumpStream::Finish() {

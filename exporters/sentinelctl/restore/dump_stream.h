@@ -23,6 +23,8 @@ class DumpStream {
   std::FILE* file() const { return output_.get(); }
   // Returns fewer bytes only at the end of the stream, or an error if a filter caused that end.
   absl::StatusOr<std::string> Read(std::size_t bytes);
+  // Likewise, but `text` also receives the bytes before an error.
+  absl::Status ReadInto(std::string& text, std::size_t bytes);
   // Reads the rest, and reports whether a filter failed. Compressed formats have their checksum at the end.
   absl::Status Finish();
 

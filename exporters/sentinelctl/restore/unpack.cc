@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 #include <memory>
+#include <utility>
 
 #include "common/dumps/names.h"
 #include "common/dumps/signatures.h"
@@ -16,10 +17,7 @@
 namespace sentinelctl::restore {
 namespace {
 
-absl::Status ArchiveError(archive* reader) {
-  const char* reason = archive_error_string(reader);
-  return absl::DataLossError(std::string("the archive is damaged or cut off: ") + (reason != nullptr ? reason : ""));
-}
+bool ReadsTar(archive* reader) { return (archive_format(reader) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_TAR; }
 
 // Returns fewer bytes only at the end of the member.
 absl::StatusOr<std::string> ReadMember(archive* reader, std::size_t bytes) {
@@ -36,14 +34,13 @@ absl::StatusOr<std::string> ReadMember(archive* reader, std::size_t bytes) {
 }
 
 bool MayBeDump(const std::string& name, std::string_view head) {
-  if (name.empty() || name.starts_with('.')) return false;
+  if (name.empty() || name == "." || name == "..") return false;
   if (IsNamedLikeDump(name) || IsPartOfDirectoryDump(name)) return true;
   const FileFormat format = FormatOf(head);
   if (format == FileFormat::kArchive) return head.starts_with("toc.dat");  // pg_dump's tar format
   if (CompressionOf(name, head) == Compression::kZlib) return false;       // Git stores each of its objects like this.
   const bool is_nested_archive = name.find(".tar") != name.npos || name.ends_with(".tgz");
-  return format == FileFormat::kDatabaseSql || format == FileFormat::kClusterSql || format == FileFormat::kCustom ||
-         (format == FileFormat::kCompressed && !is_nested_archive);
+  return IsDumpFormat(format) || (format == FileFormat::kCompressed && !is_nested_archive);
 }
 
 absl::Status CopyMember(archive* reader, const std::string& head, const std::filesystem::path& path) {
@@ -68,36 +65,57 @@ void LinkListOfLargeObjects(const std::filesystem::path& path) {
 
 }  // namespace
 
-absl::StatusOr<std::vector<UnpackedMember>> UnpackDumps(std::FILE* input, const std::string& folder) {
+absl::Status ArchiveError(archive* reader) {
+  const char* reason = archive_error_string(reader);
+  return absl::DataLossError(std::string("the archive is damaged or cut off: ") + (reason != nullptr ? reason : ""));
+}
+
+absl::StatusOr<archive_entry*> NextMember(archive* reader) {
+  archive_entry* entry = nullptr;
+  const int result = archive_read_next_header(reader, &entry);
+  if (result == ARCHIVE_OK || result == ARCHIVE_WARN) return entry;
+  if (result != ARCHIVE_EOF) return ArchiveError(reader);
+  // libarchive accepts a tar archive that was cut off between two members. A complete one ends with two empty blocks.
+  const la_int64_t end_bytes = archive_filter_bytes(reader, 0) - archive_read_header_position(reader);
+  if (ReadsTar(reader) && std::cmp_less(end_bytes, 2 * kTarBlockBytes))
+    return absl::DataLossError("the archive has no end: it was cut off");
+  return nullptr;
+}
+
+absl::StatusOr<Unpacked> UnpackDumps(std::FILE* input, const std::string& folder) {
   const std::unique_ptr<archive, decltype(&archive_read_free)> reader(archive_read_new(), archive_read_free);
   archive_read_support_format_tar(reader.get());
   archive_read_support_format_zip_streamable(reader.get());
   if (archive_read_open_FILE(reader.get(), input) != ARCHIVE_OK) return ArchiveError(reader.get());
 
-  std::vector<UnpackedMember> members;
+  Unpacked unpacked;
   std::map<std::string, std::size_t> folder_numbers;
   while (true) {
-    archive_entry* entry = nullptr;
-    const int result = archive_read_next_header(reader.get(), &entry);
-    if (result == ARCHIVE_EOF) return members;
-    if (result != ARCHIVE_OK && result != ARCHIVE_WARN) return ArchiveError(reader.get());
+    const auto next = NextMember(reader.get());
+    if (!next.ok()) return next.status();
+    archive_entry* entry = *next;
+    if (entry == nullptr) return unpacked;
     if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry) != nullptr) continue;
 
     // libarchive has no name for a member if the C locale cannot represent it.
     const char* stored_name = archive_entry_pathname(entry);
     const std::filesystem::path name =
-        stored_name != nullptr ? stored_name : "member " + std::to_string(members.size());
+        stored_name != nullptr ? stored_name : "member " + std::to_string(unpacked.members.size());
     const auto head = ReadMember(reader.get(), kFormatHeadBytes);
     if (!head.ok()) return head.status();
-    if (!MayBeDump(name.filename(), *head)) continue;
+    unpacked.layout.AddFile(name.string());
+    if (!MayBeDump(name.filename(), *head)) {
+      if (TarStemOf(name.filename().string()) || name.extension() == ".zip") unpacked.unopened.push_back(name);
+      continue;
+    }
 
     const std::size_t number = folder_numbers.try_emplace(name.parent_path(), folder_numbers.size()).first->second;
     const std::string path = folder + "/" + std::to_string(number) + "/" + name.filename().string();
     if (absl::Status copied = CopyMember(reader.get(), *head, path); !copied.ok()) return copied;
     LinkListOfLargeObjects(path);
     // A ZIP file stores local time without a zone.
-    const bool has_exact_time = (archive_format(reader.get()) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_TAR;
-    members.push_back({name, path, has_exact_time ? static_cast<double>(archive_entry_mtime(entry)) : 0});
+    const double modified_at = ReadsTar(reader.get()) ? static_cast<double>(archive_entry_mtime(entry)) : 0;
+    unpacked.members.push_back({name, path, modified_at, IsTocMember(name.string(), *head)});
   }
 }
 

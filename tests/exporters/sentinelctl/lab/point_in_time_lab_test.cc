@@ -228,6 +228,8 @@ TEST_F(PointInTimeLab, ALostFileFails) {
   const std::string lose = "rm backups/1/backup_manifest " + kUnreadIndex;
   EXPECT_THAT(DrillCopy("plain", lose), Fails("has lost its file base/5/2683"));
   EXPECT_THAT(DrillCopy("tar", "truncate -s -999 backups/1/base.tar.lz4"), Fails("base.tar.lz4: "));
+  EXPECT_THAT(DrillCopy("tar", "cd backups/1; lz4 -qd --rm base.tar.lz4 base.tar; truncate -s 1024 base.tar"),
+              Fails("base.tar: the archive has no end"));
 }
 
 TEST_F(PointInTimeLab, NoMemberLeadsOutOfTheScratchFolder) {

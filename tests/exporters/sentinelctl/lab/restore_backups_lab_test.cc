@@ -152,6 +152,11 @@ TEST_F(RestoreDrillLab, RestoresExactlyTheFilesThatTheExporterCallsValid) {
   }
 }
 
+TEST_F(RestoreDrillLab, NamesANestedArchiveThatItDoesNotOpen) {
+  MakeDumps(ScriptFor({"Nested", "tar czf b.tar.gz a.sql; tar cf x.tar a.sql b.tar.gz", true}));
+  EXPECT_THAT(DrillDumps().output, HasSubstr("(b.tar.gz): the drill does not open nested archives"));
+}
+
 TEST_F(RestoreDrillLab, LatestReportsTheLastReplayedTransaction) {
   ASSERT_THAT(Drill({"--stanza", "shop", "--to", "latest"}), Passes("1503 rows"));
   const std::string query = "select extract(epoch from min(made)) from orders where id = 1501";
