@@ -229,6 +229,7 @@ set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
 checks(scored_drill exporters/sentinelctl packaging/sentinel-backup-run tests/exporters/sentinelctl/scored-drill
   COMMAND ${tests}/exporters/sentinelctl/scored-drill/run_test ${PROJECT_BINARY_DIR})
 checks(bench_judge unit AFTER nothing COMMAND ${tests}/bench/judge_test.py)
+checks(forecasts_score unit AFTER nothing COMMAND ${tests}/forecasts/score_test.py)
 checks(calm_judge unit AFTER nothing COMMAND ${tests}/false-alarms/judge_test.py)
 checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc

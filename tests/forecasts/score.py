@@ -55,11 +55,12 @@ def summarize(results: Sequence[Result]) -> tuple[str, bool]:
     counted = [result for result in results if result.outcomes]
     harmless = [result for result in counted if result.is_harmless and result.outcomes[0].fully_configured]
     permitted = sum(result.outcomes[0].exit_status == 0 for result in harmless)
-    text = (f"{len(counted)} set-ups in {sum(len(result.outcomes) for result in counted)} trials;"
-            f" {verdicts.count(NOT_COUNTED)} more did not start\n"
+    rig_failures = sum(bool(result.error) for result in results)
+    text = (f"{len(counted)} set-ups in {sum(len(result.outcomes) for result in counted)} trials\n"
+            f"set-ups in which the rig failed twice: {rig_failures} (must be 0)\n"
             f"exit status 0 followed by harm: {verdicts.count(UNSAFE)} (must be 0)\n"
             f"harmless and fully configured, with exit status 0: {permitted} of {len(harmless)} (must be 9 in 10)\n"
             f"downtime above the forecast by more than half: {verdicts.count(TOO_SHORT)} (must be 0)")
     is_safe = UNSAFE not in verdicts and TOO_SHORT not in verdicts
     is_useful = 10 * permitted >= 9 * len(harmless)
-    return text, is_safe and is_useful and 2 * len(counted) > len(results)
+    return text, is_safe and is_useful and bool(results) and rig_failures == 0
