@@ -8,7 +8,7 @@ import secrets
 import shutil
 from collections.abc import Collection, Iterator, Mapping
 
-from output import MARK
+from output import SIGNATURE
 
 # The first 16 digits of the SHA-256 of the rule files that were released without a mark. Users set their thresholds in
 # those files, so only an unchanged one may be replaced.
@@ -70,7 +70,7 @@ def _is_own(path: pathlib.Path) -> bool:
         return _is_own_links(text)
     if _has_added_alert(text):
         return False
-    return (f"# {MARK}" in text.splitlines() or _is_unmarked_object(text)
+    return (f"\n# {SIGNATURE}" in f"\n{text}" or _is_unmarked_object(text)
             or hashlib.sha256(text.encode()).hexdigest()[:16] in UNMARKED_RELEASES)
 
 

@@ -8,8 +8,8 @@ from promql import lines_of
 from settings import Settings
 
 WIDTH = 125
-# sentinel-rules recognises its own files by this comment, so its wording must not change.
-MARK = "sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md."
+SIGNATURE = "sentinel-rules wrote this file."  # This identifies installed files, so it must never change.
+MARK = f"{SIGNATURE} Change its settings instead of editing the file: see alerts/README.md."
 
 
 def comment(text: str, indent: int = 0) -> str:
