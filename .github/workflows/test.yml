@@ -5,7 +5,8 @@ on:
   push: {branches: [main]}
 permissions: {contents: read}
 concurrency:
-  group: test-${{ github.ref }}
+  # Each push runs to its end, because the next one does not test its files.
+  group: test-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: true
 jobs:
   test:
@@ -22,4 +23,8 @@ jobs:
       # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
       - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done
       - run: .ci/run
-        env: {CHANGED_SINCE: "${{ github.event.pull_request.base.sha }}"}
+        env:
+          # A push may bring several commits. After the first or a forced one, the clone lacks the previous revision.
+          CHANGED_SINCE: >-
+            ${{ github.event.pull_request.base.sha
+            || (!github.event.created && !github.event.forced && github.event.before) || '' }}
