@@ -204,7 +204,8 @@ void WatchDrill(const DrillKind& kind, DrillQueries& queries, const StopSignals&
     if (announced.insert(text).second) Announce(text);
   };
   bool failing = false;
-  Announce(kind.fault + ". Watching until " + DeadlineText(deadline) + ".");
+  // Scripts wait for the tags [fault] and [repair].
+  Announce("[fault] " + kind.fault + ". Watching until " + DeadlineText(deadline) + ".");
   while (!score.Over(queries.now()) && !deadline.Over()) {
     const absl::Status status = UpdateScore(kind, queries, score);
     if (absl::IsCancelled(status)) return;
@@ -212,7 +213,7 @@ void WatchDrill(const DrillKind& kind, DrillQueries& queries, const StopSignals&
     failing = !status.ok();
     if (score.fault_seen) announce_once("The fault was observed.");
     if (score.Complete()) {
-      announce_once("All criteria were measured. " + kind.repair + ".");
+      announce_once("[repair] All criteria were measured. " + kind.repair + ".");
       if (!score.problem.empty()) announce_once("Not healthy yet: " + score.problem + ".");
     }
     if (stop.ArriveWithin(kDrillPollInterval)) return;
