@@ -1,5 +1,6 @@
 // What the core costs: a page of 2,000 series beside prometheus-cpp's own serializer, silent
-// connections, and a thousand targets of which six hundred hang. Prints and judges nothing.
+// connections, and a thousand targets of which six hundred hang. The exit status is 1 if a
+// ratio is more than half above its target.
 #include <sys/resource.h>
 #include <sys/socket.h>
 
@@ -14,6 +15,7 @@
 #include "prometheus/text_serializer.h"
 
 #include "common/http/server.h"
+#include "common/log.h"
 #include "common/net/net.h"
 #include "common/scrape/scrape.h"
 
@@ -23,6 +25,7 @@ namespace {
 
 const Metric kValue("bench_value", Type::kGauge, "One value.", "target");
 constexpr int kFamilies = 40, kSeries = 50;
+constexpr double kTargetRatio = 0.5;  // Of the time that prometheus-cpp needs.
 
 double Milliseconds(Duration d) { return 1e3 * Seconds(d); }
 
@@ -118,7 +121,7 @@ Target MakeTarget(const std::string& name,
   return target;
 }
 
-void BenchPage(const Families& families) {
+bool BenchPage(const Families& families) {
   Scraper scraper;
   scraper.Set({{"g", nullptr, [&] {
                   std::vector<Target> one;
@@ -140,11 +143,12 @@ void BenchPage(const Families& families) {
   std::printf("%d series in %d families, 3 labels (%zu bytes), median [worst]:\n",
               kFamilies * kSeries, kFamilies, Get(socket, "/ours"));
   auto line = [](const char* what, Times a, Times b) {
-    std::printf("  %-36s %6.2f [%6.2f] ms   prometheus-cpp %6.2f [%6.2f] ms   ratio %.1f\n", what,
-                a.median, a.worst, b.median, b.worst, b.median / a.median);
+    std::printf("  %-36s %6.2f [%6.2f] ms   prometheus-cpp %6.2f [%6.2f] ms   ratio %.2f, target %.1f\n", what,
+                a.median, a.worst, b.median, b.worst, a.median / b.median, kTargetRatio);
+    return a.median <= 1.5 * kTargetRatio * b.median;
   };
-  line("collected and rendered", page, page_stock);
-  line("collected, rendered, over HTTP", http, http_stock);
+  const bool page_passes = line("collected and rendered", page, page_stock);
+  return line("collected, rendered, over HTTP", http, http_stock) && page_passes;
 }
 
 void BenchIdleConnections() {
@@ -195,13 +199,14 @@ void BenchHung(const char* what, std::function<absl::Status(const Deadline&, Sam
 }  // namespace
 
 int main() {
+  ConfigureLog(Level::kError, LogFormat::kLogfmt);  // Each hung target would log a warning.
   rlimit limit{};
   getrlimit(RLIMIT_NOFILE, &limit);
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
   std::printf("resident at the start: %ld kB\n", ResidentKilobytes());
   auto* families = new Families;
-  BenchPage(*families);
+  const bool passes = BenchPage(*families);
   BenchIdleConnections();
   BenchHung("answer nothing until their deadline",
             [](const Deadline& deadline, Samples&) -> absl::Status {
@@ -213,4 +218,5 @@ int main() {
     end.Sleep();
     return absl::OkStatus();
   });
+  return passes ? 0 : 1;
 }
