@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/dumps/names.h"
-#include "common/dumps/signatures.h"
 
 namespace {
 
@@ -31,12 +30,9 @@ bool ArchiveLayout::IsAmongDumps(std::string_view member) const {
   return FoldersIn(member) <= deepest_dump_.value_or(kFoldersWithoutDump);
 }
 
-std::optional<std::string> ArchiveLayout::MissingToc() const {
+std::vector<std::string> ArchiveLayout::FoldersWithoutToc() const {
+  std::vector<std::string> folders;
   for (auto& [folder, has_only_data] : has_only_data_)
-    if (has_only_data) return folder + "toc.dat";
-  return std::nullopt;
-}
-
-bool IsTocMember(std::string_view member, std::string_view head) {
-  return BaseName(member) == "toc.dat" && (head.empty() || IsToc(head));
+    if (has_only_data) folders.push_back(folder.empty() ? "." : folder.substr(0, folder.size() - 1));
+  return folders;
 }

@@ -88,7 +88,8 @@ Finding ArchiveMembers::Valid(std::int64_t bytes) const {
 void ArchiveMembers::NoteFinding(Finding found) {
   // The archive is intact, so the member was cut off before it was added.
   if (found.state == FileState::kTruncated) found.state = FileState::kIncomplete;
-  const bool is_toc = IsTocMember(name_, text_);
+  const bool is_failed_output = text_.empty() || found.kind == FindingKind::kErrorOutput;
+  const bool is_toc = BaseName(name_) == "toc.dat" && (is_failed_output || IsToc(text_));
   const bool is_temporary = BaseName(name_).starts_with("temp-") && name_.ends_with(".rdb");  // Redis was saving.
   const Payload payload = is_temporary                          ? Payload::kNone
                           : is_toc || IsPartOfBaseBackup(name_) ? Payload::kPostgres
@@ -121,7 +122,8 @@ std::optional<Finding> ArchiveMembers::MissingPart() const {
   for (auto& part : required_parts_)
     if (auto broken = broken_parts_.find(part); broken != broken_parts_.end()) return broken->second;
   if (names_.size() >= kMaxMembers) return std::nullopt;
-  if (auto toc = layout_.MissingToc()) return Finding{FileState::kIncomplete, 0, {}, *toc + " is missing"};
+  if (const auto folders = layout_.FoldersWithoutToc(); !folders.empty())
+    return Finding{FileState::kIncomplete, 0, {}, folders.front() + "/toc.dat is missing"};
   for (auto& part : required_parts_)
     if (!names_.contains(part)) return Finding{FileState::kIncomplete, 0, {}, part + " is missing"};
   return std::nullopt;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/restore/messages.h"
@@ -95,13 +96,14 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
   ArchiveLayout& layout = unpacked->layout;
 
   std::vector<Dump> dumps;
-  std::vector<const UnpackedMember*> empty_members;
+  // These fail the backup if they lie among the dumps. Deeper ones belong to an application.
+  std::map<std::string, absl::Status> suspects;
   for (const UnpackedMember& member : unpacked->members) {
     const std::filesystem::path path = member.path;
     const double modified_at =
         member.modified_at > 0 ? std::min(member.modified_at, file.modified_at) : file.modified_at;
     const BackupFile copy{file.name + " (" + member.name + ")", path, modified_at};
-    if (member.is_toc) {
+    if (path.filename() == "toc.dat") {
       dumps.push_back(DirectoryDump({copy.name, path.parent_path(), modified_at, true}));
       layout.AddDump(member.name);
     }
@@ -117,27 +119,30 @@ absl::StatusOr<std::vector<Dump>> DumpReader::DumpsInArchive(const BackupFile& f
       return absl::DataLossError(member.name + ": it is the output of a failed command, not a dump");
     const auto found = decoded.error.ok() ? DumpsInFile(copy, decoded, depth + 1) : decoded.error;
     const bool is_broken = !found.ok() && !absl::IsNotFound(found.status());
-    const bool should_restore =
-        IsNamedLikeDump(member.name) || IsDumpFormat(decoded.format) || decoded.format == FileFormat::kArchive;
     if (found.ok()) {
       dumps.insert(dumps.end(), found->begin(), found->end());
       if (found->back().scope != Dump::Scope::kGlobals) layout.AddDump(member.name);
     } else if (format == FileFormat::kEmpty && IsNamedLikeDump(member.name)) {
-      empty_members.push_back(&member);
-    } else if (is_broken && should_restore) {
+      suspects[member.name] = absl::DataLossError("it is empty");
+    } else if (is_broken && (IsNamedLikeDump(member.name) || path.extension() == ".tar")) {
       return Named(member.name, found.status());
+    } else if (is_broken && IsDumpFormat(decoded.format)) {
+      suspects[member.name] = found.status();
     } else if (IsNamedLikeDump(member.name) || (is_broken && format != FileFormat::kEmpty)) {
       PrintProgress("ignoring " + copy.name + ": " + std::string(found.status().message()));
     }
   }
-  for (const UnpackedMember* member : empty_members) {
-    if (layout.IsAmongDumps(member->name)) return absl::DataLossError(member->name + ": it is empty");
-    PrintProgress("ignoring " + file.name + " (" + member->name + "): it is empty");
+  // An archive without any dump may be one of an application's files, which must not fail the dump beside it.
+  if (!dumps.empty())
+    for (const std::string& name : layout.FoldersWithoutToc())
+      suspects[name] = absl::DataLossError("toc.dat is missing");
+  for (const auto& [name, error] : suspects) {
+    if (layout.IsAmongDumps(name)) return Named(name, error);
+    PrintProgress("ignoring " + file.name + " (" + name + "): " + std::string(error.message()));
   }
   for (const std::string& name : unpacked->unopened)
     if (layout.IsAmongDumps(name))
       PrintProgress("ignoring " + file.name + " (" + name + "): the drill does not open nested archives");
-  if (const auto toc = layout.MissingToc()) return absl::DataLossError(*toc + " is missing");
   if (!dumps.empty()) return dumps;
   return absl::NotFoundError(unpacked->unopened.empty() ? "the archive contains no dump"
                                                         : "the archive contains no dump outside its nested archives");

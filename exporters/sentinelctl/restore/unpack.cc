@@ -34,7 +34,7 @@ absl::StatusOr<std::string> ReadMember(archive* reader, std::size_t bytes) {
 }
 
 bool MayBeDump(const std::string& name, std::string_view head) {
-  if (name.empty() || name == "." || name == "..") return false;
+  if (name.empty() || name.starts_with('.')) return false;
   if (IsNamedLikeDump(name) || IsPartOfDirectoryDump(name)) return true;
   const FileFormat format = FormatOf(head);
   if (format == FileFormat::kArchive) return head.starts_with("toc.dat");  // pg_dump's tar format
@@ -105,7 +105,8 @@ absl::StatusOr<Unpacked> UnpackDumps(std::FILE* input, const std::string& folder
     if (!head.ok()) return head.status();
     unpacked.layout.AddFile(name.string());
     if (!MayBeDump(name.filename(), *head)) {
-      if (TarStemOf(name.filename().string()) || name.extension() == ".zip") unpacked.unopened.push_back(name);
+      if (WithoutCompression(name.string()).ends_with(".tar") || name.extension() == ".zip")
+        unpacked.unopened.push_back(name);
       continue;
     }
 
@@ -115,7 +116,7 @@ absl::StatusOr<Unpacked> UnpackDumps(std::FILE* input, const std::string& folder
     LinkListOfLargeObjects(path);
     // A ZIP file stores local time without a zone.
     const double modified_at = ReadsTar(reader.get()) ? static_cast<double>(archive_entry_mtime(entry)) : 0;
-    unpacked.members.push_back({name, path, modified_at, IsTocMember(name.string(), *head)});
+    unpacked.members.push_back({name, path, modified_at});
   }
 }
 

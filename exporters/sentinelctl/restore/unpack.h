@@ -15,7 +15,6 @@ struct UnpackedMember {
   std::string name;        // in the archive
   std::string path;        // of the copy
   double modified_at = 0;  // 0 if unknown
-  bool is_toc = false;
 };
 
 struct Unpacked {

@@ -152,6 +152,16 @@ TEST_F(RestoreDrillLab, RestoresExactlyTheFilesThatTheExporterCallsValid) {
   }
 }
 
+TEST_F(RestoreDrillLab, AnApplicationsFilesDoNotFailAGoodDump) {
+  for (const char* script : {"mkdir db/uploads; echo x >db/uploads/1.dat; tar cf x.tar a.sql db",
+                             "cp a.sql x.sql; touch -d '-1 minute' x.sql; echo x >db/1.dat; tar czf x.files.tgz db",
+                             "head -n 3 roles.sql >db/manual.md; tar cf x.tar a.sql db",
+                             "touch .last.backup; tar cf x.tar a.sql .last.backup"}) {
+    MakeDumps(ScriptFor({"Application", script, true}));
+    EXPECT_THAT(DrillDumps(), EndsWithStatus(0, "")) << script;
+  }
+}
+
 TEST_F(RestoreDrillLab, NamesANestedArchiveThatItDoesNotOpen) {
   MakeDumps(ScriptFor({"Nested", "tar czf b.tar.gz a.sql; tar cf x.tar a.sql b.tar.gz", true}));
   EXPECT_THAT(DrillDumps().output, HasSubstr("(b.tar.gz): the drill does not open nested archives"));
