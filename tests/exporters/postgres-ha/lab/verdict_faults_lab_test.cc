@@ -159,12 +159,16 @@ TEST_F(VerdictFaults, AFullServerIsAnOutageForClients) {
   Exporter exporter(WithRoute(lab["HAPROXY_RW_PORT"]));
   exporter.Await(15, "the route works", [](const Page& p) { return p.Is("ha_service_up", kRoute, 1); });
   std::vector<std::unique_ptr<Session>> clients;
+  const auto login = lab.LoginOf(lab.Leader(), "app", lab["APP_DATABASE"]);
   while (clients.size() < 120) {
-    clients.push_back(std::make_unique<Session>(lab.LoginOf(lab.Leader(), "app", lab["APP_DATABASE"])));
+    clients.push_back(std::make_unique<Session>(login));
     if (!clients.back()->open()) break;
   }
   ASSERT_FALSE(clients.back()->open());
   exporter.Await(30, "the route is down, and so is the service", [&](const Page& p) {
+    // A short session, such as the exporter's, may have held a slot while the server filled up.
+    auto client = std::make_unique<Session>(login);
+    if (client->open()) clients.push_back(std::move(client));
     return p.Is("ha_service_up", kRoute, 0) && p.Is("ha_service_up", kPostgres, 0);
   });
   clients.clear();
