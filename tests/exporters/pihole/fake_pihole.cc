@@ -1,5 +1,6 @@
 #include "tests/exporters/pihole/fake_pihole.h"
 
+#include <netinet/in.h>
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -43,6 +44,7 @@ void FakePihole::Start() {
   process_ = std::make_unique<Process>(command,
                                        Environment{{"LAB_PARENT", std::to_string(getpid())}});
   ReadPorts();
+  reserved_ports_.clear();
 }
 
 void FakePihole::ReadPorts() {
@@ -91,14 +93,31 @@ void FakePihole::ResetCounts() {
   Ask("/reset", &nothing);
 }
 
+// Other labs then pass over these ports. Connections are still refused, and the next process can listen.
+void FakePihole::ReservePorts() {
+  for (int port : {http_port_, https_port_, dns_port_, control_port_}) {
+    if (port == 0) continue;
+    const int fd = reserved_ports_.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)).fd();
+    const int on = 1;
+    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(port);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    EXPECT_EQ(bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address), 0) << "port " << port;
+  }
+}
+
 void FakePihole::Stop() {
   process_->Signal(SIGTERM);
   EXPECT_EQ(process_->Await(Deadline::In(10s)), 0);
+  ReservePorts();
 }
 
 void FakePihole::Kill() {
   process_->Signal(SIGKILL);
   EXPECT_EQ(process_->Await(Deadline::In(10s)), 128 + SIGKILL);
+  ReservePorts();
 }
 
 // Returns when it has stopped: until then another of its threads may still answer.

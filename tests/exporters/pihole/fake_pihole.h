@@ -41,6 +41,7 @@ class FakePihole {
 
  private:
   void ReadPorts();
+  void ReservePorts();
   std::string Ask(const std::string& path, const std::string* json = nullptr) const;
 
   TemporaryDirectory directory_;
@@ -48,4 +49,5 @@ class FakePihole {
   bool tls_;
   int http_port_ = 0, https_port_ = 0, dns_port_ = 0, control_port_ = 0;
   std::unique_ptr<Process> process_;
+  std::vector<Descriptor> reserved_ports_;
 };
