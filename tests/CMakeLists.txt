@@ -65,6 +65,8 @@ file(GLOB sources CONFIGURE_DEPENDS support/*.cc)
 add_library(test_kit STATIC ${sources})
 target_link_libraries(test_kit PUBLIC test_flags common)
 precompiled(test_kit test_headers)
+# A lab test that waits for the exporter parses its page many times a second.
+set_source_files_properties(support/page.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 function(test_program name)
   add_executable(${name} ${ARGN})
   set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 40)  # their headers cost as much as they do

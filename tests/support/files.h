@@ -4,7 +4,7 @@
 
 #include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <string>
 
 #include "zlib.h"
@@ -31,8 +31,9 @@ inline void WriteText(const std::string& path, const std::string& text) {
 }
 
 inline std::string ReadText(const std::string& path) {
-  std::ifstream file(path);
-  return std::string(std::istreambuf_iterator<char>(file), {});
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return std::move(text).str();
 }
 
 // A file of the tree, as a recording: "tests/exporters/pihole/fixtures/v6/nopw_auth.json". Without it the test fails.

@@ -16,18 +16,14 @@
 #include <set>
 #include <sstream>
 
+#include "tests/support/files.h"
 #include "tests/support/wait.h"
 
 namespace {
 
-std::string ReadAll(const std::string& file) {
-  std::ifstream in(file);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
 // What was written to a file that has no name.
 std::string ReadAll(const Descriptor& file) {
-  return ReadAll("/proc/self/fd/" + std::to_string(file.fd()));
+  return ReadText("/proc/self/fd/" + std::to_string(file.fd()));
 }
 
 pid_t Spawn(const std::vector<std::string>& command, int out, int err,
@@ -180,7 +176,7 @@ int Threads(pid_t pid) { return Entries("/proc/" + std::to_string(pid) + "/task"
 int Descriptors(pid_t pid) { return Entries("/proc/" + std::to_string(pid) + "/fd"); }
 
 int ResidentKib(pid_t pid) {
-  std::istringstream pages(ReadAll("/proc/" + std::to_string(pid) + "/statm"));
+  std::istringstream pages(ReadText("/proc/" + std::to_string(pid) + "/statm"));
   long all = 0, resident = 0;
   pages >> all >> resident;
   return static_cast<int>(resident * (sysconf(_SC_PAGESIZE) / 1024));
