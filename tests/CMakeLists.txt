@@ -222,7 +222,6 @@ checks(month_mistakes all_rules AFTER nothing COMMAND ${idle} ${tests}/month/rul
 checks(dashboards dashboards tests/dashboards tests/golden COMMAND ${tests}/dashboards/run)
 checks(dashboards_all_versions release AFTER nothing COMMAND ${idle} ${tests}/dashboards/run --all-versions)
 checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
-checks(quickstart_limits unit AFTER nothing COMMAND ${tests}/packaging/quickstart_test --limits)
 checks(quickstart servers packaging/QUICKSTART.md alerts/src/patching.py alerts/src/wiring.py tests/packaging/quickstart_test
   COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
 checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})

@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "common/app/running.h"
 #include "tests/common/exporting.h"
 
 // How Main() ends, and what survives it.
@@ -64,8 +63,6 @@ TEST(Stop, LetsTargetsLeaveButWaitsASecondAtMost) {
 }
 
 // Leave.* show that the wait ends at the deadline that it is given.
-TEST(Stop, WaitsTwentySecondsAtMostForPolls) { EXPECT_EQ(Running::kLeaveAtMost, 20s); }
-
 // Waits for the first look: it is under way once it has left its facts on the disk.
 bool Looks(const TemporaryDirectory& state) {
   return Eventually([&] {

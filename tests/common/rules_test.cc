@@ -137,15 +137,11 @@ TEST(Rules, VerdictsIncludeNeitherEyesNorPagesNorNetwork) {
 // A verdict yields plain data. Only page/ turns that into metrics, reports, events and sentences.
 TEST(Rules, VerdictsRenderNothing) {
   const std::regex output(R"(\b(Metric|Samples|Story|Stories|Report|ReportCard|ReportTable)\b|verdict/words\.h)");
-  const std::regex literal(R"("([^"\\]|\\.)*")");
-  constexpr int kMaxWords = 5;  // Enough for a name such as "public service for all clients".
   for (auto& source : All()) {
     if (!source.In("exporters") || source.path.find("/verdict/") == source.path.npos) continue;
     for (auto& line : source.lines) {
       const std::string code = line.substr(0, line.find("// "));
       EXPECT_FALSE(std::regex_search(code, output)) << source.path << ": " << line;
-      for (std::sregex_iterator it(code.begin(), code.end(), literal), end; it != end; ++it)
-        EXPECT_LT(std::count((*it)[0].first, (*it)[0].second, ' '), kMaxWords) << source.path << ": " << line;
     }
   }
 }

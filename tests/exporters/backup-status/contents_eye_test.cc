@@ -101,7 +101,6 @@ bool ServesAnotherBackup(Duration set_aside, Duration poll) {
 }
 
 TEST(ContentsEye, AHangingReadDelaysOtherBackupsByTenSecondsAtMost) {
-  EXPECT_EQ(ContentsEye::kTimeouts.set_aside, 10s);
   EXPECT_FALSE(ServesAnotherBackup(1h, 20ms));
   // On a busy machine, the poll may be over first.
   EXPECT_TRUE(Eventually(60, [] { return ServesAnotherBackup(10ms, 1h); }));

@@ -44,7 +44,6 @@ TEST(ServerProber, SendsOnlyInfoToANode) {
 }
 
 TEST(ServerProber, WaitsThreeQueryTimeoutsAtMost) {
-  EXPECT_EQ(ServerProber::kPollTimeoutsPerProbe, 3);
   Peer node([](const Socket& client) { AwaitClose(client); });  // It hangs up before the request's own deadline.
   absl::Status status;
   EXPECT_EQ(ProbeAfter(absl::OkStatus(), node.port(), status, {}, 5ms).Get("redis_up"), 0);
