@@ -166,7 +166,7 @@ precompiled(common product_headers)
 target_include_directories(common SYSTEM PRIVATE ${RAPIDJSON_HEADERS})
 set_source_files_properties(common/app/self.cc exporters/sentinelctl/main.cc PROPERTIES COMPILE_DEFINITIONS
   "VERSION=\"${PROJECT_VERSION}\";REVISION=\"${REVISION}\"")
-target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format
+target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings
   PRIVATE Threads::Threads CURL::libcurl OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB yaml-cpp
   civetweb::civetweb prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT} ${CMAKE_DL_LIBS})
 # Some builds of civetweb look up OpenSSL by name at run time, and need help: see common/http/server.cc.

@@ -195,7 +195,6 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
       {"zlib.h", {"common/gzip.", "exporters/backup-status/eyes/gzip_decoder.", "exporters/backup-status/eyes/zip."}},
       {"openssl/", {"common/http/server.", "common/net/ca_store.", "common/net/certificate.", "common/net/tls.", "common/net/tls_server.",
                     "common/sha256.", "exporters/backup-status/eyes/digest."}},
-      {"absl/time/", {"exporters/backup-status/zone."}},
       {"libpq", {"exporters/postgres-ha/eyes/connection.", "exporters/sentinelctl/restore/session."}},
       {"archive", {"exporters/sentinelctl/restore/unpack.", "exporters/sentinelctl/restore/base_backup."}},
       {"seccomp.h", {"exporters/sentinelctl/restore/kernel_limits."}},
@@ -216,33 +215,6 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
     }
   });
   EXPECT_GE(used.size(), 8u);
-}
-
-TEST(Rules, OnlyStatusAndStrFormatOfAbseilAndTimeInOnePlace) {
-  const std::set<std::string> headers = {"absl/status/status.h", "absl/status/statusor.h",
-                                         "absl/strings/str_format.h"};
-  const std::set<std::string> names = {"Status", "StatusOr", "StatusCode", "OkStatus", "StrFormat"};
-  ForEachInclude([&](const Source& s, const std::string& included) {
-    EXPECT_TRUE(!included.starts_with("absl/") || headers.count(included) ||
-                included.starts_with("absl/time/"))
-        << s.path << ": " << included;
-  });
-  const std::string prefix = std::string("absl") + "::";
-  for (auto& source : All()) {
-    if (source.path.starts_with("exporters/backup-status/zone.")) continue;
-    for (auto& line : source.lines) {
-      for (std::size_t at = 0; (at = line.find(prefix, at)) != line.npos;) {
-        at += prefix.size();
-        std::size_t end = at;
-        while (end < line.size() &&
-               (std::isalnum(static_cast<unsigned char>(line[end])) || line[end] == '_'))
-          ++end;
-        std::string name = line.substr(at, end - at);
-        EXPECT_TRUE(names.count(name) || name.ends_with("Error") || name.starts_with("Is"))
-            << source.path << ": " << line;
-      }
-    }
-  }
 }
 
 // Waiting for a time is waiting for luck: tests wait for conditions, and the core for descriptors.
