@@ -1,3 +1,5 @@
+{{/* `helm upgrade --reuse-values` keeps the defaults of the old chart, so every template must work without newer keys. */}}
+
 {{/* The enabled exporters as YAML: a map from each name to its values, with defaults, port and object name. */}}
 {{- define "sentinel.exporters" -}}
 {{- $enabled := dict -}}
@@ -59,7 +61,7 @@ http://{{ $exporter.fullname }}.{{ (index . 0).Release.Namespace }}.svc:{{ $expo
 {{/* The exporters whose rules this release installs, as a JSON list. */}}
 {{- define "sentinel.exportersWithRules" -}}
 {{- $own := include "sentinel.exporters" . | fromYaml | keys -}}
-{{- $names := concat $own .Values.prometheusRule.exporters | uniq | sortAlpha -}}
+{{- $names := concat $own (.Values.prometheusRule.exporters | default list) | uniq | sortAlpha -}}
 {{- .Values.prometheusRule.enabled | ternary $names list | toJson -}}
 {{- end -}}
 
