@@ -24,7 +24,8 @@ def rules_faults(folder):
     for path in folder.glob("*.yml"):
         if (ran := sentinel_rules("check", "--settings", path)).returncode:
             yield f"{path.name} is refused: {ran.stderr.strip()}"
-    yield from target_labels.faults(folder / "refused-labels.json")
+    if (folder / "refused-labels.json").exists():
+        yield from target_labels.faults(folder / "refused-labels.json")
 
 
 def lost_values(released, today, path):
