@@ -23,25 +23,24 @@ bool IsNeverDropped(const MetricBase& m) {
   return m.name.starts_with("ha_") || m.name.starts_with("sentinel_exporter_");
 }
 
-// How many bytes at the start of `s` are ASCII and need no escape.
-std::size_t PlainLength(std::string_view s) {
+// Whether `s` is ASCII and needs no escape.
+bool IsPlain(std::string_view s) {
   auto special = [](unsigned char c) { return c >= 0x80 || c == '\n' || c == '"' || c == '\\'; };
-  return static_cast<std::size_t>(std::find_if(s.begin(), s.end(), special) - s.begin());
+  return std::none_of(s.begin(), s.end(), special);
 }
 
-void AppendHead(std::string& out, const MetricBase& m, Format format) {
-  std::string_view name = m.name, type = kTypeNames[static_cast<int>(m.type)];
-  if (format == Format::kOpenMetrics) {
-    if (m.type == Type::kCounter) name.remove_suffix(std::string_view("_total").size());
-    if (m.type == Type::kInfo) name.remove_suffix(std::string_view("_info").size());
-  } else if (m.type == Type::kInfo) {
-    type = "gauge";
+// Replaces what is not UTF-8, and cuts the value after a whole character.
+std::string ValidLabelValue(std::string_view s, std::size_t max_bytes = 128) {
+  if (IsPlain(s)) return std::string(s.substr(0, max_bytes));
+  std::string valid;
+  while (!s.empty()) {
+    std::size_t n = Utf8Length(s);
+    std::string_view character = n > 0 ? s.substr(0, n) : kReplacement;
+    if (valid.size() + character.size() > max_bytes) break;
+    valid.append(character);
+    s.remove_prefix(std::max<std::size_t>(n, 1));
   }
-  // OpenMetrics wants the label of a state set to be named like the metric; ours is "state".
-  if (m.type == Type::kStateSet) type = "gauge";
-  out.append("# HELP ").append(name).append(" ");
-  AppendHelp(out, m.help, format);
-  out.append("\n# TYPE ").append(name).append(" ").append(type).append("\n");
+  return valid;
 }
 
 }  // namespace
@@ -62,21 +61,13 @@ const std::vector<const MetricBase*>& MetricBase::Catalogue() {
 }
 
 void AppendLabelValue(std::string& out, std::string_view s, std::size_t max_bytes) {
-  std::size_t left = max_bytes;
-  while (!s.empty()) {
-    std::size_t plain = PlainLength(s.substr(0, left));
-    out.append(s, 0, plain);
-    s.remove_prefix(plain);
-    left -= plain;
-    if (s.empty()) return;
-    std::size_t n = Utf8Length(s);
-    std::string_view character = n > 0 ? s.substr(0, n) : kReplacement;
-    if (character.size() > left) return;
-    left -= character.size();
-    if (s[0] == '\n') out += "\\n";
-    else if (s[0] == '"' || s[0] == '\\') out.append("\\").append(character);
-    else out.append(character);
-    s.remove_prefix(std::max<std::size_t>(n, 1));
+  if (IsPlain(s)) {
+    out.append(s.substr(0, max_bytes));
+    return;
+  }
+  for (char c : ValidLabelValue(s, max_bytes)) {
+    if (c == '\n' || c == '"' || c == '\\') out += '\\';
+    out += c == '\n' ? 'n' : c;
   }
 }
 
@@ -101,66 +92,34 @@ void AppendNumber(std::string& out, double v) {
   }
 }
 
-const std::string& Samples::of(const MetricBase& m) const {
-  static const std::string none;
-  return m.index < body_.size() ? body_[m.index] : none;
+Samples::Samples(TargetLabels base, int max_samples) : base_(std::move(base)), max_samples_(max_samples) {
+  for (auto& [name, value] : base_) value = ValidLabelValue(value);
 }
 
-void Samples::AddRendered(const MetricBase& m, std::string_view lines) {
-  if (body_.empty()) body_.resize(Registered().size());
-  body_[m.index] += lines;
-  count_ += static_cast<int>(std::count(lines.begin(), lines.end(), '\n'));
+std::span<const Samples::Sample> Samples::of(const MetricBase& m) const {
+  if (m.index >= by_metric_.size()) return {};
+  return by_metric_[m.index];
 }
 
-void Samples::AddRaw(const MetricBase& m, const std::string_view* values, double v) {
+Samples::Sample& Samples::NewSample(const MetricBase& m, std::span<const std::string_view> values) {
+  ++count_;
+  if (by_metric_.empty()) by_metric_.resize(Registered().size());
+  Sample& sample = by_metric_[m.index].emplace_back();
+  sample.label_values.reserve(values.size());
+  for (std::string_view value : values) sample.label_values.push_back(ValidLabelValue(value));
+  return sample;
+}
+
+void Samples::AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v) {
   if (count_ >= max_samples_ && !IsNeverDropped(m)) {
     ++dropped_;
     return;
   }
-  ++count_;
-  if (body_.empty()) body_.resize(Registered().size());
-  std::string& out = body_[m.index];
-  out += m.name;
-  char separator = '{';
-  if (!base_.empty()) {
-    out.append("{").append(base_);
-    separator = ',';
-  }
-  for (std::size_t i = 0; i < m.labels.size(); ++i) {
-    out += separator;
-    separator = ',';
-    out.append(m.labels[i]).append("=\"");
-    AppendLabelValue(out, values[i]);
-    out += '"';
-  }
-  out += separator == ',' ? "} " : " ";
-  AppendNumber(out, v);
-  out += '\n';
+  NewSample(m, values).value = v;
 }
 
-std::string RenderLabels(const std::vector<std::pair<std::string_view, std::string_view>>& labels) {
-  std::string out;
-  for (auto& [name, value] : labels) {
-    if (!out.empty()) out += ',';
-    out.append(name).append("=\"");
-    AppendLabelValue(out, value);
-    out += '"';
-  }
-  return out;
-}
-
-std::string RenderPage(const std::vector<const Samples*>& parts, Format format) {
-  std::string page;
-  page.reserve(64 << 10);
-  for (const MetricBase* m : MetricBase::Catalogue()) {
-    std::size_t head = page.size();
-    AppendHead(page, *m, format);
-    std::size_t body = page.size();
-    for (const Samples* part : parts) page += part->of(*m);
-    if (page.size() == body) page.resize(head);
-  }
-  if (format == Format::kOpenMetrics) page += "# EOF\n";
-  return page;
+void Samples::AddHistogram(const MetricBase& m, std::span<const std::string_view> values, Histogram histogram) {
+  NewSample(m, values).value = std::move(histogram);
 }
 
 std::string_view ContentType(Format format) {

@@ -1,11 +1,13 @@
 #pragma once
 #include <array>
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <variant>
 #include <vector>
 
-// How a page is written. Both formats come from the same rendered samples; only the heads differ.
 enum class Type { kGauge, kCounter, kInfo, kStateSet, kHistogram };
 enum class Format { kText, kOpenMetrics };
 
@@ -42,20 +44,31 @@ class Metric : public MetricBase {
 template <class... L>
 Metric(std::string_view, Type, std::string_view, L...) -> Metric<sizeof...(L)>;
 
-// The samples of one target, rendered as they are added and kept apart by metric. Label values are
-// made valid UTF-8, cut to 128 bytes and escaped. Beyond `max_samples` they are dropped and
-// counted, so that a server gone mad cannot flood Prometheus.
+using TargetLabels = std::vector<std::pair<std::string, std::string>>;
+
+struct Histogram {
+  std::vector<std::pair<double, double>> buckets;  // The upper bound and the cumulative count. The last bound is infinite.
+  double sum = 0;
+};
+
+// The samples of one target, kept apart by metric. Label values are made valid UTF-8 and cut to
+// 128 bytes. Beyond `max_samples` they are dropped and counted, so that a server gone mad cannot
+// flood Prometheus.
 class Samples {
  public:
-  // `base`: labels that every sample starts with, rendered by RenderLabels; may be empty.
-  explicit Samples(std::string base = {}, int max_samples = 5000)
-      : base_(std::move(base)), max_samples_(max_samples) {}
+  struct Sample {
+    std::vector<std::string> label_values;  // In the order of the metric's labels.
+    std::variant<double, Histogram> value;
+  };
+
+  // `base`: labels that every sample starts with; may be empty.
+  explicit Samples(TargetLabels base = {}, int max_samples = 5000);
 
   template <std::size_t N>
   void Add(const Metric<N>& m, const std::array<std::string_view, N>& values, double v) {
-    AddRaw(m, values.data(), v);
+    AddRaw(m, values, v);
   }
-  void Add(const Metric<0>& m, double v) { AddRaw(m, nullptr, v); }
+  void Add(const Metric<0>& m, double v) { AddRaw(m, {}, v); }
   // One series for each of `states`, 1 for `current` and 0 for the others: the last label is the
   // state. A `current` that is none of them gives all 0.
   template <std::size_t N>
@@ -63,29 +76,29 @@ class Samples {
                 const std::vector<std::string_view>& states, std::string_view current) {
     for (auto state : states) {
       values[N - 1] = state;
-      AddRaw(m, values.data(), state == current);
+      AddRaw(m, values, state == current);
     }
   }
-  // Lines that are already in the exposition format, for a metric of the catalogue.
-  void AddRendered(const MetricBase& m, std::string_view lines);
+  // `values` has one entry for each label of `m`.
+  void AddRaw(const MetricBase& m, std::span<const std::string_view> values, double v);
+  void AddHistogram(const MetricBase& m, std::span<const std::string_view> values, Histogram histogram);
 
-  const std::string& of(const MetricBase& m) const;
+  const TargetLabels& base() const { return base_; }
+  std::span<const Sample> of(const MetricBase& m) const;
   int count() const { return count_; }
   int dropped() const { return dropped_; }
 
  private:
-  void AddRaw(const MetricBase& m, const std::string_view* values, double v);
-  std::string base_;
+  Sample& NewSample(const MetricBase& m, std::span<const std::string_view> values);
+
+  TargetLabels base_;
   int max_samples_;
-  std::vector<std::string> body_;
+  std::vector<std::vector<Sample>> by_metric_;
   int count_ = 0, dropped_ = 0;
 };
 
-// {{"a","x"},{"b","y"}} as a="x",b="y".
-std::string RenderLabels(const std::vector<std::pair<std::string_view, std::string_view>>& labels);
-
 // A whole page: for each metric in catalogue order its head and the samples of all parts, nothing
-// for a metric without samples; "# EOF" at the end of OpenMetrics.
+// for a metric without samples; "# EOF" at the end of OpenMetrics. See metric_page.cc.
 std::string RenderPage(const std::vector<const Samples*>& parts, Format format);
 std::string_view ContentType(Format format);
 

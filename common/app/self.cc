@@ -55,7 +55,7 @@ const Metric kMaxFds("process_max_fds", Type::kGauge, "Maximum number of open fi
 const Metric kThreads("process_threads", Type::kGauge, "Threads.");
 const Metric kStart("process_start_time_seconds", Type::kGauge, "When the process started.");
 
-// What happens in this process lives in a registry, as everywhere; only its rendering is ours.
+// What happens in this process lives in a registry, as everywhere.
 struct OwnRegistry {
   prometheus::Registry registry;
   prometheus::Family<prometheus::Counter>& requests =
@@ -78,21 +78,9 @@ Guarded<State> state;
 
 void ShowHistogram(const Metric<0>& metric, const prometheus::ClientMetric::Histogram& h,
                    Samples& out) {
-  std::string lines, name(metric.name);
-  auto add = [&](const std::string& series, double value) {
-    lines += series + " ";
-    AppendNumber(lines, value);
-    lines += '\n';
-  };
-  for (auto& bucket : h.bucket) {
-    std::string le;
-    AppendNumber(le, bucket.upper_bound);
-    if (le.find_first_of(".e") == le.npos && le != "+Inf") le += ".0";  // as OpenMetrics wants it
-    add(name + "_bucket{le=\"" + le + "\"}", static_cast<double>(bucket.cumulative_count));
-  }
-  add(name + "_sum", h.sample_sum);
-  add(name + "_count", static_cast<double>(h.sample_count));
-  out.AddRendered(metric, lines);
+  Histogram histogram{.buckets = {}, .sum = h.sample_sum};
+  for (auto& bucket : h.bucket) histogram.buckets.emplace_back(bucket.upper_bound, bucket.cumulative_count);
+  out.AddHistogram(metric, {}, std::move(histogram));
 }
 
 void ShowRegistry(Samples& out) {

@@ -3,7 +3,7 @@
 
 #include "common/metric.h"
 
-// The exporter's own metrics, kept in a prometheus-cpp Registry and written by our page writer:
+// The exporter's own metrics, kept in a prometheus-cpp Registry:
 // build, HTTP, scrapes, reloads, state directory, process. One per process, thread-safe.
 void CountHttpRequest(const std::string& handler, int code);
 void ObserveScrape(double seconds);

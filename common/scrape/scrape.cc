@@ -187,7 +187,7 @@ std::string Scraper::Scrape(const Deadline& deadline, Format format) {
   std::deque<Samples> verdicts;
   std::map<std::string, double> dropped_now;
   for (auto& group : judges) {
-    Samples& verdict = verdicts.emplace_back("", group.max_samples);
+    Samples& verdict = verdicts.emplace_back(TargetLabels(), group.max_samples);
     // The samples before an exception are true, and those after it are absent, which means unknown.
     Contain("rendering metrics", [&] { group.judge->Show(Now::Read(), verdict); }).IgnoreError();
     parts.push_back(&verdict);

@@ -66,7 +66,7 @@ struct Target {
   std::string name;         // unique for its kind in the whole program; label `target`
   std::string kind;         // label `collector`: postgres, patroni, ...
   std::string what = {};    // the kind, for people: "new login"
-  std::string labels;       // of all its samples, rendered by RenderLabels
+  TargetLabels labels;      // of all its samples
   bool collects = true;     // false: it only looks, and no scrape waits for it
   // For one of hundreds, whose looks wait for a time and for no descriptor: it needs no thread while it sleeps.
   bool shares_threads = false;
@@ -101,7 +101,7 @@ class Prober {
 
 // One entry of /discovery.
 struct ProbeTarget {
-  using Labels = std::vector<std::pair<std::string, std::string>>;
+  using Labels = TargetLabels;
 
   std::string name;    // Unique in the program. It is the value of ?target= and of the label `instance`.
   Labels labels = {};  // Further target labels. Those with an empty value are left out.

@@ -19,7 +19,7 @@ struct TargetKind {
 
 // Appends a target that still needs its eye: AddTarget(targets, kEtcd, name, deadline).Make<EtcdEye>(board, url).
 inline Target& AddTarget(std::vector<Target>& targets, const TargetKind& kind, std::string name, Duration look_deadline,
-                         std::string labels = {}) {
+                         TargetLabels labels = {}) {
   Target& target = targets.emplace_back();
   target.name = std::move(name);
   target.kind = kind.label;

@@ -46,7 +46,7 @@ Target& AddAtSite(std::vector<Target>& targets, const DataSet& d, const SiteOpti
                   const std::string& name) {
   const std::string& cluster = d.options().name;
   return AddTarget(targets, kind, cluster + "/" + name, site.look_deadline,
-                   RenderLabels({{"pg_cluster", cluster}, {"target_site", site.name}, {"member", name}}));
+                   {{"pg_cluster", cluster}, {"target_site", site.name}, {"member", name}});
 }
 
 HttpOptions PatroniHttp(const SiteOptions& site) {

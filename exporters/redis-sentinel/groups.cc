@@ -29,7 +29,7 @@ constexpr TargetKind kRouteTarget{.label = "redis_route", .what = "clients' addr
 // The samples of the target have `name` as the value of `label`.
 Target& AddLabelled(std::vector<Target>& targets, const DeploymentConfig& o, const TargetKind& kind,
                     std::string_view label, const std::string& name) {
-  return AddTarget(targets, kind, o.name + "/" + name, o.look_deadline, RenderLabels({{label, name}}));
+  return AddTarget(targets, kind, o.name + "/" + name, o.look_deadline, {{std::string(label), name}});
 }
 
 Target& AddClient(std::vector<Target>& targets, const DeploymentConfig& o, const TargetKind& kind,

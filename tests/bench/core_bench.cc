@@ -1,4 +1,4 @@
-// What the core costs: a page of 2,000 series beside prometheus-cpp's own serializer, silent
+// What the core costs: a page of 2,000 series beside a Registry of prometheus-cpp, silent
 // connections, and a thousand targets of which six hundred hang. The exit status is 1 if a
 // ratio is more than half above its target.
 #include <sys/resource.h>
@@ -25,7 +25,7 @@ namespace {
 
 const Metric kValue("bench_value", Type::kGauge, "One value.", "target");
 constexpr int kFamilies = 40, kSeries = 50;
-constexpr double kTargetRatio = 0.5;  // Of the time that prometheus-cpp needs.
+constexpr double kTargetRatio = 1.5;  // Of the time for a Registry, which holds its series already.
 
 double Milliseconds(Duration d) { return 1e3 * Seconds(d); }
 

@@ -219,7 +219,7 @@ TEST(Board, AShowMaySetThingsInMotionToo) {
   Samples out;
   board.Show(NowAt(2), out);
   EXPECT_EQ(pokes, 1);
-  EXPECT_EQ(out.of(kSteps), "test_board_steps 1\n");
+  EXPECT_TRUE(RenderPage({&out}, Format::kText).ends_with("gauge\ntest_board_steps 1\n"));
 }
 
 TEST(Board, HoldsNoLockWhileItCallsAHook) {

@@ -18,6 +18,7 @@ const Metric kGauge("test_metric_gauge_bytes", Type::kGauge,
 const Metric kCounter("test_metric_events_total", Type::kCounter, "A counter.");
 const Metric kInfo("test_metric_thing_info", Type::kInfo, "An identity.", "version");
 const Metric kState("test_metric_state", Type::kStateSet, "A state.", "member", "state");
+const Metric kWaits("test_metric_wait_seconds", Type::kHistogram, "Waits.", "role");
 const Metric kNever("test_metric_never_used", Type::kGauge, "Nobody adds it.");
 
 std::string Label(std::string_view value) {
@@ -103,7 +104,7 @@ TEST(Number, ReadsBackTheSame) {
 }
 
 TEST(Page, HasHeadsAndSamplesInBothFormats) {
-  Samples one(RenderLabels({{"site", "a\"b"}})), two;
+  Samples one(TargetLabels{{"site", "a\"b"}}), two;
   one.Add(kGauge, {"x", "y"}, 1);
   one.Add(kCounter, 3);
   two.Add(kGauge, {"", "z"}, 2.5);
@@ -160,17 +161,32 @@ TEST(Samples, AreCappedAndCounted) {
   EXPECT_EQ(page.find("a=\"3\""), page.npos);
 }
 
-TEST(Samples, TakeRenderedLines) {
+TEST(Page, HistogramsHaveTheSameSeriesInBothFormats) {
   Samples out;
-  out.AddRendered(kNever, "test_metric_never_used 1\n");
-  EXPECT_EQ(out.of(kNever), "test_metric_never_used 1\n");
-  EXPECT_EQ(out.count(), 1);
+  const double infinity = std::numeric_limits<double>::infinity();
+  out.AddHistogram(kWaits, std::array{std::string_view("1")}, {.buckets = {{0.5, 1}, {1, 2}, {infinity, 3}}, .sum = 7.5});
+  for (Format format : {Format::kText, Format::kOpenMetrics}) {
+    const std::string page = RenderPage({&out}, format);
+    for (std::string end : {" histogram", R"(_bucket{role="1",le="0.5"} 1)", R"(_bucket{role="1",le="1.0"} 2)",
+                            R"(_bucket{role="1",le="+Inf"} 3)", R"(_sum{role="1"} 7.5)", R"(_count{role="1"} 3)"})
+      EXPECT_NE(page.find("test_metric_wait_seconds" + end + "\n"), page.npos) << page;
+  }
+}
+
+TEST(Page, LabelValuesAreValidAndEscapedInBothFormats) {
+  Samples out(TargetLabels{{"node", "\xFF"}});
+  out.Add(kGauge, {"a\"b\\c\nd", std::string(200, 'x')}, 1);
+  const std::string labels = "{node=\"\xEF\xBF\xBD\",a=\"a\\\"b\\\\c\\nd\",b=\"" + std::string(128, 'x') + "\"} 1\n";
+  for (Format format : {Format::kText, Format::kOpenMetrics})
+    EXPECT_NE(RenderPage({&out}, format).find(labels), std::string::npos);
 }
 
 TEST(Samples, AStateThatIsNoneOfThemIsAllZero) {
   Samples out;
   out.AddState(kState, {"m", ""}, {"running", "stopped"}, "dancing");
-  EXPECT_EQ(out.of(kState),
+  EXPECT_EQ(RenderPage({&out}, Format::kText),
+            "# HELP test_metric_state A state.\n"
+            "# TYPE test_metric_state gauge\n"
             "test_metric_state{member=\"m\",state=\"running\"} 0\n"
             "test_metric_state{member=\"m\",state=\"stopped\"} 0\n");
 }

@@ -191,7 +191,7 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
       {"cmark-gfm", {"common/pages/runbook_page."}},
       {"rapidjson/", {"common/json.", "common/text/json_writer."}},
       {"yaml-cpp/", {"common/config/document."}},
-      {"prometheus/", {"common/app/self."}},
+      {"prometheus/", {"common/app/self.", "common/metric_page."}},
       {"zlib.h", {"common/gzip.", "exporters/backup-status/eyes/gzip_decoder.", "exporters/backup-status/eyes/zip."}},
       {"openssl/", {"common/http/server.", "common/net/ca_store.", "common/net/certificate.", "common/net/tls.", "common/net/tls_server.",
                     "common/sha256.", "exporters/backup-status/eyes/digest."}},

@@ -47,7 +47,7 @@ inline Target MakeTarget(const std::string& name, Eye::CollectFunction collect,
   Target target;
   target.name = name;
   target.kind = "fake";
-  target.labels = RenderLabels({{"fake", name}});
+  target.labels = TargetLabels{{"fake", name}};
   target.collector = std::make_unique<Eye>(std::move(collect), std::move(look));
   return target;
 }

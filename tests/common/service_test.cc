@@ -176,7 +176,7 @@ TEST(Service, CountsFailoversByKind) {
   EXPECT_EQ(service.holder(), "b");
   EXPECT_EQ(Shown(service, 1, "failovers_total", ",kind=\"failover\""), "1");
   EXPECT_EQ(Shown(service, 1, "failovers_total", ",kind=\"switchover\""), "0");
-  EXPECT_EQ(Shown(service, 1, "last_failover_timestamp_seconds"), "1.5e+09");
+  EXPECT_EQ(Shown(service, 1, "last_failover_timestamp_seconds"), "1500000000");
   EXPECT_EQ(Shown(service, 1, "last_failover_info", ",from=\"a\",to=\"b\",kind=\"failover\""), "1");
   EXPECT_EQ(Shown(service, 1, "last_failover_lost_seconds"), "2");
   EXPECT_EQ(Shown(service, 1, "last_failover_lost_low_seconds"), "1");

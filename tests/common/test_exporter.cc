@@ -137,7 +137,7 @@ Target MakeTarget(const std::string& name, const std::shared_ptr<Counter>& count
   Target target;
   target.name = name;
   target.kind = "test";
-  target.labels = RenderLabels({{"target", name}});
+  target.labels = TargetLabels{{"target", name}};
   target.made_from = MadeFrom(std::tuple(plan.lines, plan.delay));
   target.look_deadline = std::max(target.look_deadline, plan.look);
   target.collector = std::make_unique<Eye>(counter, plan);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <absl/strings/str_format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -17,13 +18,33 @@
 #include "common/scrape/scrape.h"
 #include "tests/support/files.h"
 
+// Copies the samples of one metric without what differs between runs.
+inline void AddZeroed(const MetricBase& metric, const Samples& from, Samples& to) {
+  for (Samples::Sample sample : from.of(metric)) {
+    std::vector<std::string_view> labels(sample.label_values.begin(), sample.label_values.end());
+    const bool is_certificate = metric.name.starts_with("sentinel_exporter_certificate_");
+    if (is_certificate && labels.at(0) != "golden:443") continue;  // Another test has noted it.
+    if (metric.name == "sentinel_exporter_build_info") labels.at(1) = "0";  // The revision.
+    if (auto* histogram = std::get_if<Histogram>(&sample.value)) {
+      for (auto& [bound, count] : histogram->buckets) count = 0;
+      to.AddHistogram(metric, labels, {.buckets = histogram->buckets});
+    } else {
+      to.AddRaw(metric, labels, 0);
+    }
+  }
+}
+
 // What the core says of itself and of a target, with every value 0: names and labels count.
 inline Samples GoldenSelf(const std::string& kind, const std::string& name) {
   NoteStateDirectory(true);
   NoteReload(true, 1'700'000'000);
   CountHttpRequest("/metrics", 200);
   NoteServerCertificate("golden:443", {});
-  Scraper scraper(ShowSelf);
+  Samples samples;
+  Scraper scraper([&](Samples& self) {
+    ShowSelf(self);
+    for (auto* metric : MetricBase::Catalogue()) AddZeroed(*metric, self, samples);
+  });
   Target target;
   target.kind = kind;
   target.name = name;
@@ -32,22 +53,7 @@ inline Samples GoldenSelf(const std::string& kind, const std::string& name) {
   targets.push_back(std::move(target));
   Group group{"group", nullptr, [&] { return std::exchange(targets, {}); }};
   scraper.Set({group});
-  std::istringstream lines(scraper.Scrape(Deadline::In(std::chrono::seconds(5)), Format::kText));
-  Samples samples;
-  for (std::string line; std::getline(lines, line);) {
-    std::string series = line.substr(0, line.rfind(' '));
-    const bool is_certificate = series.starts_with("sentinel_exporter_certificate_");
-    if (is_certificate && series.find("golden:443") == series.npos) continue;  // Another test has noted it.
-    if (auto revision = series.find("revision=\""); revision != series.npos)
-      series.replace(revision + 10, series.find('"', revision + 10) - revision - 10, "0");
-    for (auto* metric : MetricBase::Catalogue()) {
-      std::string base = series.substr(0, series.find('{'));
-      for (auto* suffix : {"_bucket", "_sum", "_count"})
-        if (metric->type == Type::kHistogram && base == std::string(metric->name) + suffix)
-          base = metric->name;
-      if (base == metric->name) samples.AddRendered(*metric, series + " 0\n");
-    }
-  }
+  scraper.Scrape(Deadline::In(std::chrono::seconds(5)), Format::kText);
   return samples;
 }
 
@@ -60,9 +66,24 @@ inline std::string FirstDifference(const std::string& text, const std::string& g
   return "now:    " + our + "\ngolden: " + their;
 }
 
+// Versions of prometheus-cpp spell numbers differently, with 16 or 17 digits. A golden page has one spelling.
+inline std::string WithShortestNumbers(const std::string& page) {
+  std::string shortest;
+  std::istringstream lines(page);
+  for (std::string line; std::getline(lines, line); shortest += line + "\n") {
+    if (line.starts_with("#")) continue;
+    const std::size_t begin = line.rfind(' ') + 1;
+    const double value = std::stod(absl::StrFormat("%.16g", std::stod(line.substr(begin))));
+    line.resize(begin);
+    AppendNumber(line, value);
+  }
+  return shortest;
+}
+
 // `path` below the top of the tree holds `text`. With UPDATE_GOLDEN in the environment it is made
 // so.
-inline void ExpectGolden(const std::string& path, const std::string& text) {
+inline void ExpectGolden(const std::string& path, std::string text) {
+  if (path.ends_with(".prom")) text = WithShortestNumbers(text);
   const std::string file = std::string(SOURCE_DIR "/") + path;
   if (std::getenv("UPDATE_GOLDEN")) WriteText(file, text);
   const std::string golden = ReadText(file);

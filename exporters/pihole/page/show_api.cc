@@ -1,4 +1,6 @@
 // The metrics of the exporter's requests to a Pi-hole's API, and of what it derives from several polls.
+#include <limits>
+
 #include "exporters/pihole/page/page.h"
 #include "exporters/pihole/page/show_details.h"
 
@@ -33,26 +35,15 @@ const Metric kObserved("pihole_queries_observed_total", Type::kCounter,
                        "the Pi-hole's history, so a gap of less than a day loses nothing.",
                        "pihole", "result");
 
-std::string NumberText(double n) {
-  std::string text;
-  AppendNumber(text, n);
-  return text;
-}
-
-void ExportDurations(const std::string& pihole, const ApiTotals& totals, Samples& out) {
-  const std::string name(kRequestDuration.name);
-  const std::string label = RenderLabels({{"pihole", pihole}});
-  std::string lines;
+void ExportDurations(std::string_view pihole, const ApiTotals& totals, Samples& out) {
+  Histogram histogram{.buckets = {}, .sum = totals.duration_sum};
   double count = 0;
   for (std::size_t i = 0; i < totals.duration_counts.size(); ++i) {
     count += totals.duration_counts.at(i);
-    std::string bound = i < ApiTotals::kBounds.size() ? NumberText(ApiTotals::kBounds.at(i)) : "+Inf";
-    if (bound == "1") bound = "1.0";  // OpenMetrics requires this form.
-    lines += name + "_bucket{" + label + ",le=\"" + bound + "\"} " + NumberText(count) + "\n";
+    const bool is_last = i == ApiTotals::kBounds.size();
+    histogram.buckets.emplace_back(is_last ? std::numeric_limits<double>::infinity() : ApiTotals::kBounds.at(i), count);
   }
-  lines += name + "_sum{" + label + "} " + NumberText(totals.duration_sum) + "\n";
-  lines += name + "_count{" + label + "} " + NumberText(count) + "\n";
-  out.AddRendered(kRequestDuration, lines);
+  out.AddHistogram(kRequestDuration, std::array{pihole}, std::move(histogram));
 }
 
 void ExportRequests(const std::string& pihole, const ApiFacts& api, const Now& now, Samples& out) {

@@ -79,7 +79,7 @@ TEST_F(ApiFactsTest, ShowsWhatWasRecorded) {
            "pihole_api_sessions_max{pihole=\"pi1\"} 16",
            "pihole_database_size_bytes{pihole=\"pi1\"} 90112",
            "pihole_blocking_enabled{pihole=\"pi1\"} 1",
-           "pihole_api_part_timestamp_seconds{pihole=\"pi1\",part=\"summary\"} 1.8e+09"})
+           "pihole_api_part_timestamp_seconds{pihole=\"pi1\",part=\"summary\"} 1800000000"})
     EXPECT_THAT(page, HasSubstr(line + "\n"));
   // No latest version is known of it.
   EXPECT_THAT(page, Not(HasSubstr("pihole_update_available{")));

@@ -47,7 +47,7 @@ TEST_F(DriftFactsTest, SinceWhenAndHowMuch) {
   EXPECT_THAT(Page(0), Not(HasSubstr(kSince)));
   EXPECT_THAT(Page(0), HasSubstr("pihole_config_items{pihole=\"a\",component=\"lists\"} 2\n"));
   EXPECT_THAT(Page(0),
-              HasSubstr("pihole_config_check_timestamp_seconds{pihole=\"b\"} 1.8e+09\n"));
+              HasSubstr("pihole_config_check_timestamp_seconds{pihole=\"b\"} 1800000000\n"));
   // The reference and a Pi-hole that was never read have none.
   EXPECT_THAT(Page(0), Not(HasSubstr("drift_items{pihole=\"a\"")));
   EXPECT_THAT(Page(0), Not(HasSubstr("pihole=\"c\"")));
@@ -107,7 +107,7 @@ TEST_F(DriftFactsTest, SinceWhenSurvivesARestart) {
   EXPECT_THAT(Page(10), Not(HasSubstr("drift_")));
   Read("a", 10, Has({1}));
   Read("b", 10, Has({3}));
-  EXPECT_THAT(Page(10), HasSubstr(std::string(kSince) + "1.8e+09\n"));
+  EXPECT_THAT(Page(10), HasSubstr(std::string(kSince) + "1800000000\n"));
   EXPECT_EQ(facts_.saved_revision(), 0);  // nothing to write
   restart(10);
   Read("a", 10, Has({1}));

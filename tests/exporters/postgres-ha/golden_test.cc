@@ -14,8 +14,7 @@ namespace golden_test {
 
 Samples Details(const std::string& member, const std::vector<absl::StatusOr<Rows>>& answers,
                 bool standby) {
-  Samples samples(RenderLabels(
-      {{"pg_cluster", "sentinel"}, {"target_site", "on-premise"}, {"member", member}}));
+  Samples samples({{"pg_cluster", "sentinel"}, {"target_site", "on-premise"}, {"member", member}});
   EXPECT_TRUE(ShowDetails(answers, standby, samples).ok());
   return samples;
 }

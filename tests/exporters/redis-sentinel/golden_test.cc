@@ -18,7 +18,7 @@
 namespace golden_test {
 
 Samples Node(const std::string& name, const absl::StatusOr<Info>& info) {
-  Samples samples(RenderLabels({{"node", name}}));
+  Samples samples(TargetLabels{{"node", name}});
   EXPECT_TRUE(info.ok()) << name;
   ShowRestarts(1, samples);
   if (info.ok()) ShowNode(*info, kOrigin - 86400, samples);
@@ -33,7 +33,7 @@ Samples Master() {
 Samples Replica() { return Node(kNodes[1], ParseInfo(RecordedFile("valkey8.1.replica.info"))); }
 
 Samples Sentinel() {
-  Samples samples(RenderLabels({{"sentinel", "10.88.0.11:26379"}}));
+  Samples samples(TargetLabels{{"sentinel", "10.88.0.11:26379"}});
   auto info = ParseInfo(RecordedFile("redis7.0.sentinel.info"));
   EXPECT_TRUE(info.ok());
   if (!info.ok()) return samples;
@@ -116,7 +116,7 @@ Samples SetAfter(const std::string& timeline, const std::string& name) {
 }
 
 Samples Canary() {
-  Samples samples(RenderLabels({{"master_name", "mymaster"}}));
+  Samples samples(TargetLabels{{"master_name", "mymaster"}});
   WriteCanary canary(std::chrono::hours(1));
   canary.Step(5, At(0), At(0.001));
   canary.Step(absl::UnavailableError("gone"), At(1), At(1.001));

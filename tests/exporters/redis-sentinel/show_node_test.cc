@@ -9,7 +9,7 @@ namespace show_node_test {
 using namespace std::chrono_literals;
 
 std::string PageOf(const Info& info, std::optional<double> start = {}) {
-  Samples samples(RenderLabels({{"node", "n"}}));
+  Samples samples(TargetLabels{{"node", "n"}});
   ShowNode(info, start, samples);
   return RenderPage({&samples}, Format::kText);
 }
