@@ -2,6 +2,8 @@ cmake_minimum_required(VERSION 3.25)
 project(sentinel-exporters VERSION 0.3.0 LANGUAGES CXX)
 
 option(BUILD_TESTING "Build the tests, if googletest is installed" ON)
+option(ALL_TESTS "Add the tests that need servers, root, git, npm or micromamba" OFF)
+option(SKIPS_FAIL "A test that cannot run here fails" OFF)
 option(FUZZ "Build libFuzzer programs (clang)" OFF)
 option(WERROR "Warnings are errors" OFF)
 option(PORTABLE "Build for packaging/portable/build, which bundles the libraries" OFF)
@@ -41,19 +43,7 @@ include(GNUInstallDirs)
 if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
-if(CMAKE_BUILD_TYPE STREQUAL "Quick")
-  # Larger batches repeat fewer templates, and a compiler that collects its garbage late is faster. Each compiler then
-  # needs over 2 GB, so the memory limits how many run at once.
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 30)
-  cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
-  math(EXPR compilers "(${memory_mb} + 2999) / 3000")
-  set(CMAKE_JOB_POOLS compilers=${compilers})
-  set(CMAKE_JOB_POOL_COMPILE compilers)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    add_compile_options("SHELL:--param ggc-min-heapsize=1000000" "SHELL:--param ggc-min-expand=400")
-  endif()
-endif()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 10 CACHE STRING "How many files are compiled at once")
 
 # Every compiler and linker flag of the project.
 add_library(flags INTERFACE)
@@ -83,7 +73,7 @@ elseif(SANITIZE STREQUAL "thread")
 else()
   target_compile_options(flags INTERFACE -D_GLIBCXX_ASSERTIONS -fstack-protector-strong
     -fstack-clash-protection $<IF:$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},aarch64>,-mbranch-protection=standard,-fcf-protection>
-    -ftrivial-auto-var-init=zero)
+    $<$<CXX_COMPILER_ID:GNU>:-ftrivial-auto-var-init=zero>)
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
     target_compile_options(flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
   endif()
@@ -128,25 +118,28 @@ if(NOT PACKAGE_VERSION)
 endif()
 
 file(GLOB_RECURSE common_sources CONFIGURE_DEPENDS common/*.cc)
-# A program has the metrics and the libraries of what it links: one without services has none of their metrics, and
-# sentinelctl does without the web server. So these are compiled apart.
 foreach(source ${common_sources})
-  if(source MATCHES "common/http/(headers|server)")
-    set(group http_server)
-  elseif(source MATCHES "common/(verdict/service|forecast/without)")
-    set(group service)
-  elseif(source MATCHES "common/(text/|system/|endpoint/|dumps/|app/flags)")
-    set(group common)
-  elseif(source MATCHES "common/(verdict/cause|verdict/failed_machines|forecast/[a-z]+_metrics)")
-    string(MAKE_C_IDENTIFIER "${CMAKE_MATCH_1}" group)
-  elseif(source MATCHES "common/forecast/")
-    set(group verdict)
-  else()
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(GET folder FILENAME group)
-  endif()
-  set_source_files_properties(${source} PROPERTIES UNITY_GROUP common_${group})
+  cmake_path(GET source PARENT_PATH folder)
+  cmake_path(GET folder FILENAME group)
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
 endforeach()
+# A program has the metrics and the libraries of the object files that it links. These files are compiled alone, so that
+# an exporter without services has none of their metrics, and sentinelctl does without the web server.
+set_source_files_properties(
+  common/app/flags.cc
+  common/forecast/difference_metrics.cc
+  common/forecast/forecast_metrics.cc
+  common/forecast/without.cc
+  common/http/headers.cc
+  common/http/server.cc
+  common/metric_page.cc
+  common/verdict/cause.cc
+  common/verdict/failed_machines.cc
+  common/verdict/service.cc
+  common/verdict/service_changes.cc
+  common/verdict/service_state.cc
+  common/verdict/service_stories.cc
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The runbooks are part of every program: common/pages/runbooks.h.
 file(GLOB runbooks CONFIGURE_DEPENDS alerts/runbooks/*.md alerts/runbooks/procedures/*.md)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${runbooks})
@@ -190,9 +183,6 @@ function(exporter name)
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PUBLIC common PRIVATE ${ARGN})
   precompiled(${name} product_headers)
-  if(NOT EXISTS ${PROJECT_SOURCE_DIR}/exporters/${name}/main.cc)
-    return()
-  endif()
   add_executable(${name}-exporter exporters/${name}/main.cc)
   target_link_libraries(${name}-exporter PRIVATE ${name})
   precompiled(${name}-exporter product_headers)
@@ -217,7 +207,7 @@ include(packaging/packages.cmake)
 if(PROJECT_IS_TOP_LEVEL AND (BUILD_TESTING OR FUZZ))
   find_package(GTest QUIET)
   if(NOT GTest_FOUND OR NOT EXPORTERS STREQUAL all_exporters)
-    message(STATUS "The tests are left out. They need all exporters, and what `packaging/setup test` installs.")
+    message(STATUS "The tests are left out. They need all exporters, and what `packaging/setup unit` installs.")
     return()
   endif()
   enable_testing()

@@ -12,7 +12,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - id: list
         run: echo "names=$(tests/run --release --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
@@ -31,7 +31,7 @@ jobs:
     env: {CI: "true", PART: "${{ matrix.part }}"}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false}
       # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
       - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done

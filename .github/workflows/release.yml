@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 300
     env: {CI: "true", GH_TOKEN: "${{ github.token }}"}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@v2
         with: {environment-name: release, create-args: kubernetes-helm}

@@ -23,7 +23,8 @@ inside() { nsenter -t "$init" -a -- env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LA
 declare -A ports=([postgres-ha]=10061 [redis-sentinel]=10062 [pihole]=10063 [backup-status]=10064 [site-probe]=10065)
 old=tests/released/509139b
 has_state_of_before() {  # EXPORTER
-  inside curl -s "127.0.0.1:${ports[$1]}/metrics" >"$work/page" && ! grep -vxFf "$work/page" "$old/state/$1.expected"
+  inside curl -sH 'Accept: application/openmetrics-text' "127.0.0.1:${ports[$1]}/metrics" >"$work/page" &&
+    ! grep -vxFf "$work/page" "$old/state/$1.expected"
 }
 
 # make_root NAME RELEASE PACKAGE,...: mounts a writable copy of that Debian at $root. The original is kept as NAME.

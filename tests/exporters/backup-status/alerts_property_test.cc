@@ -247,6 +247,8 @@ std::string Expectation(const std::string& query, int minute, const std::string&
 }
 
 TEST(BackupAlerts, EveryFaultOfEveryKindOfBackupFiresInTime) {
+  if (RunCommand({"promtool", "--version"}, Deadline::In(std::chrono::minutes(1))).code != 0)
+    GTEST_SKIP() << "needs promtool";
   std::mt19937 random(37);
   std::string series = "      - {series: 'up{job=\"backup-status\",instance=\"a\"}', values: '1x99'}\n";
   std::string expectations =

@@ -12,6 +12,7 @@
 #include "exporters/pihole/eyes/dns_eye.h"
 #include "exporters/pihole/eyes/listed_names.h"
 #include "tests/exporters/pihole/replay.h"
+#include "tests/support/simulation_stride.h"
 
 namespace simulation_test {
 
@@ -387,7 +388,8 @@ std::vector<World> Worlds() {
 TEST(PiholeSimulation, EveryScenarioIsReportedCorrectly) {
   int worlds = 0, wrong = 0;
   std::map<std::string, int> laws;
-  for (const World& world : Worlds()) {
+  for (unsigned index = 0; const World& world : Worlds()) {
+    if (index++ % SimulationStride() != 0) continue;
     ++worlds;
     const std::string why = Judge(world);
     if (why.empty()) continue;

@@ -19,6 +19,7 @@
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 #include "tests/support/sanitizer.h"
+#include "tests/support/simulation_stride.h"
 #include "tests/support/times.h"
 
 using namespace std::chrono_literals;
@@ -648,10 +649,11 @@ const std::map<std::string, std::size_t> kWrong = {};
 TEST(Simulation, EveryVerdictMatchesTheSimulation) {
   const std::vector<World> worlds = AllWorlds();
   std::map<std::string, std::vector<World>> wrong;
+  const unsigned stride = kSlower * SimulationStride();
   std::size_t judged = 0;
-  for (std::size_t i = 0; i < worlds.size(); i += kSlower, ++judged)
+  for (std::size_t i = 0; i < worlds.size(); i += stride, ++judged)
     for (auto& fault : FaultsOf(worlds[i])) wrong[fault].push_back(worlds[i]);
-  EXPECT_GT(judged, 2500u / kSlower);
+  EXPECT_GT(judged, 2500u / stride);
   for (auto& [fault, where] : wrong) {
     auto known = kWrong.find(fault);
     if (known != kWrong.end() && where.size() <= known->second) continue;

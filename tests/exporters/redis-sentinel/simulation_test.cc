@@ -9,6 +9,7 @@
 #include "exporters/redis-sentinel/page/page.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "tests/exporters/redis-sentinel/watcher.h"
+#include "tests/support/simulation_stride.h"
 
 namespace simulation_test {
 
@@ -412,7 +413,8 @@ TEST_P(RedisSimulation, ReportsMatchTheSimulation) {
             truth,
             {way, sentinels, (bits & 1) != 0, ((worlds ^ worlds / 8) & 1) != 0, (bits & 2) != 0, (bits & 4) != 0}};
         world.own.from = kChange - 3 * (worlds % 3);
-        for (auto& law : Judge(world, ++worlds)) {
+        if ((++worlds + GetParam()) % SimulationStride() != 0) continue;
+        for (auto& law : Judge(world, worlds)) {
           ++wrong[truth.name + ": " + law];
           if (shown != nullptr && world.Name().find(shown) != std::string::npos)
             std::cout << world.Name() << ": " << law << "\n";

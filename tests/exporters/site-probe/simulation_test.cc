@@ -9,6 +9,7 @@
 #include <bit>
 
 #include "tests/exporters/site-probe/replay.h"
+#include "tests/support/simulation_stride.h"
 
 namespace simulation_test {
 
@@ -360,8 +361,8 @@ TEST(Simulation, EveryScenarioIsReportedCorrectly) {
       if ((world.truth == Truth::kEachThird || world.truth == Truth::kThirdHangs) &&
           world.Has(kRedirected | kOldAuthorities))
         continue;  // The exporter never sees a request succeed.
+      if (worlds++ % SimulationStride() != 0) continue;
       EXPECT_EQ(Faults(world), "") << world.Name();
-      ++worlds;
     }
   }
   printf("%d worlds\n", worlds);

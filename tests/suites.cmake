@@ -1,0 +1,143 @@
+# The tests of ALL_TESTS, which need servers, root, git, npm or micromamba. README.md explains their labels.
+set(tests ${CMAKE_CURRENT_SOURCE_DIR})
+set(idle ${tests}/tools/idle)  # Tests that compute give way to the labs beside them.
+
+foreach(name postgres-ha redis-sentinel pihole site-probe)
+  checks(${name}_simulation simulation common exporters/${name} tests/exporters/${name} tests/support
+    COMMAND ${idle} $<TARGET_FILE:${name}_simulation_test>)
+endforeach()
+
+# lab_tests(NAME SECONDS [LIBRARY...] [BASIC TEST] [APART FILTER] [SLOW FILTER...]): tests/exporters/NAME/lab/*.cc as the
+# program NAME_lab_test, which tries the exporter on real servers. BASIC is the failure that every tests/run causes. The
+# tests of APART get servers of their own, to save time. SLOW tests wait long for what quick ones show too.
+function(lab_tests name seconds)
+  cmake_parse_arguments(PARSE_ARGV 2 the "" "BASIC;APART" "SLOW")
+  file(GLOB sources CONFIGURE_DEPENDS exporters/${name}/lab/*.cc)
+  add_executable(${name}_lab_test ${sources})
+  target_link_libraries(${name}_lab_test PRIVATE test_kit ${the_UNPARSED_ARGUMENTS})
+  target_compile_definitions(${name}_lab_test PRIVATE EXPORTER="$<TARGET_FILE:${name}-exporter>")
+  precompiled(${name}_lab_test test_headers)
+  add_dependencies(${name}_lab_test ${name}-exporter)
+
+  list(JOIN the_SLOW ":" slow)
+  set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test>
+    PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS 3 ENVIRONMENT)
+  checks(${name}_lab lab ${run} GTEST_FILTER=*-${the_BASIC}:${the_APART}:${slow})
+  if(the_BASIC)
+    checks(${name}_lab_basic basic lab ${run} GTEST_FILTER=${the_BASIC})
+    # GoogleTest succeeds if its filter matches nothing.
+    set_property(TEST ${name}_lab_basic APPEND PROPERTY FAIL_REGULAR_EXPRESSION "Running 0 tests")
+  endif()
+  if(the_APART)
+    checks(${name}_lab_apart lab ${run} GTEST_FILTER=${the_APART}-${the_BASIC}:${slow})
+  endif()
+  if(slow)
+    checks(${name}_lab_slow release ${run} GTEST_FILTER=${slow})
+  endif()
+endfunction()
+
+lab_tests(postgres-ha 1200 PostgreSQL::PostgreSQL
+  BASIC TruthLab.FailoverAfterTheLossOfTheLeader
+  APART TruthLab.*:Routes.*:HaproxyLab.*:MemoryLab.*:EtcdLab.*
+  SLOW TruthLab.HeartbeatsOfAnotherExporterAreNoLoss)
+lab_tests(redis-sentinel 1200
+  BASIC RedisFaultsLab.AMasterThatIsKilled*
+  APART RedisProspectsLab.*:RedisWritesLab.*:RedisFaultsLab.*:RedisDataLab.*
+  SLOW RedisLinksLab.AMadNodeCostsItsOwnSeriesAndNoMemory RedisProspectsLab.InThePauseAfterAFailedAttempt)
+lab_tests(backup-status 1200 backup-status
+  BASIC BackupWalLab.AGapThatPgbackrestMisses*
+  SLOW BackupZooLab.EveryValidFileRestoresCompletely Release/PhysicalBackupLab.* BackupRecipesLab.CloudNativePgRecipeWorks
+  StandbyBackupLab.*)
+lab_tests(pihole 600
+  BASIC PiholeStatesLab.WatchesARealServerByDnsAlone:PiholeStatesLab.StoppedAndHung*
+  SLOW PiholeSeatsLab.NeverMoreThanOneInAThousandPollsWithRestarts)
+target_sources(pihole_lab_test PRIVATE exporters/pihole/fake_pihole.cc)
+lab_tests(site-probe 400 site-probe
+  BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart)
+lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
+  SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*)
+
+# A failover and a failback, beside the truth of clients.
+checks(site-probe_failover lab COMMAND ${tests}/drill/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
+  PROPERTIES TIMEOUT 400 COST 400 PROCESSORS 3)
+
+checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
+checks(dashboards_queries basic COMMAND ${idle} ${tests}/dashboards/run --queries PROPERTIES COST 2000)
+
+# Recorded incidents run ten times as fast, so they have the machine for themselves.
+set(notifications alerts packaging/examples/alertmanager.yml tests/incidents)
+checks(incidents ${notifications} COMMAND ${tests}/incidents/run --single)
+checks(incidents_sequences ${notifications} COMMAND ${tests}/incidents/run --sequences)
+set_tests_properties(incidents incidents_sequences PROPERTIES RUN_SERIAL ON)
+checks(messages ${notifications} COMMAND ${tests}/incidents/messages)
+checks(incidents_installed ${notifications} tests/alerts
+  COMMAND ${idle} ${tests}/incidents/evaluate --quick --installation service-monitor --installation twin)
+checks(alerts alerts packaging/examples tests/alerts tests/golden tests/released COMMAND ${idle} ${tests}/alerts/run)
+checks(alerts_and_metrics basic COMMAND ${idle} ${tests}/alerts/check)
+checks(month_rules alerts tests/alerts tests/month COMMAND ${idle} ${tests}/month/rules)
+checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/commands_test ${PROJECT_BINARY_DIR})
+checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
+checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgres-ha/coverage.cc
+  exporters/redis-sentinel/coverage.cc COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR} --servers)
+checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
+checks(month_reports exporters/sentinelctl tests/month COMMAND ${tests}/month/reports ${PROJECT_BINARY_DIR})
+checks(lint always COMMAND ${idle} ${tests}/lint)
+checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
+checks(released programs COMMAND ${tests}/released/check ${PROJECT_BINARY_DIR})
+checks(released_probes lab COMMAND ${tests}/released/probes ${PROJECT_BINARY_DIR})
+checks(released_chart release COMMAND ${tests}/released/chart)
+checks(gate always COMMAND ${tests}/tools/gate_test)
+checks(docs programs COMMAND ${tests}/docs/check ${PROJECT_BINARY_DIR})
+checks(runbooks always COMMAND ${tests}/docs/runbooks)
+checks(runbook_logins servers alerts/runbooks/procedures tests/docs COMMAND ${tests}/docs/logins)
+
+checks(lint_all release COMMAND ${idle} ${tests}/lint --all)
+checks(alerts_oldest_python release COMMAND ${tests}/alerts/oldest_python_test)
+checks(alerts_all all_rules COMMAND ${idle} ${tests}/alerts/run --release)
+checks(incidents_everywhere all_rules COMMAND ${idle} ${tests}/incidents/evaluate)
+checks(incidents_plain_route all_rules COMMAND ${idle} ${tests}/incidents/evaluate --plain-route)
+checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelctl/victoria_metrics_test ${PROJECT_BINARY_DIR})
+checks(month_delayed all_rules COMMAND ${idle} ${tests}/month/rules --delayed 1 2 3)
+checks(month_mistakes all_rules COMMAND ${idle} ${tests}/month/rules --mistakes)
+
+# What has a subject of its own.
+checks(dashboards dashboards tests/dashboards tests/golden COMMAND ${tests}/dashboards/run)
+checks(dashboards_all_versions release COMMAND ${idle} ${tests}/dashboards/run --all-versions)
+checks(install packaging CMakeLists.txt COMMAND ${tests}/packaging/install_test ${PROJECT_BINARY_DIR})
+checks(quickstart servers packaging/QUICKSTART.md alerts/src/patching.py alerts/src/wiring.py tests/packaging/quickstart_test
+  COMMAND ${tests}/packaging/quickstart_test ${PROJECT_BINARY_DIR})
+checks(demo servers packaging/demo packaging/demo.d COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR})
+checks(demo_all release COMMAND ${tests}/packaging/demo_test ${PROJECT_BINARY_DIR} --all)
+set_tests_properties(demo_all PROPERTIES RUN_SERIAL ON TIMEOUT 1800)
+checks(scored_drill exporters/sentinelctl packaging/sentinel-backup-run tests/exporters/sentinelctl/scored-drill
+  COMMAND ${tests}/exporters/sentinelctl/scored-drill/run_test ${PROJECT_BINARY_DIR})
+checks(bench_judge always COMMAND ${tests}/bench/judge_test.py)
+checks(forecasts_score always COMMAND ${tests}/forecasts/score_test.py)
+checks(calm_judge always COMMAND ${tests}/false-alarms/judge_test.py)
+checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
+checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
+  COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
+checks(postgres-ha_probe release
+  COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)
+checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha/probe_versions_test
+  $<TARGET_FILE:postgres-ha-exporter>)
+set_tests_properties(postgres-ha_probe_versions PROPERTIES TIMEOUT 3600)
+checks(maintenance_judge tests/maintenance COMMAND ${tests}/maintenance/judge_test.py)
+checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
+checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
+checks(service_page servers common/app common/pages tests/common/service_page
+  COMMAND ${tests}/common/service_page ${PROJECT_BINARY_DIR})
+checks(tests_run always COMMAND ${tests}/tools/run_test)
+checks(tests_lint tests/lint tests/tools COMMAND ${tests}/tools/lint_test)
+# The lab itself starts three at once, which is no quiet neighbour.
+checks(lab servers tests/lab tests/rig COMMAND ${tests}/lab/lab_test.sh)
+set_tests_properties(lab PROPERTIES RUN_SERIAL ON)
+# The example of two sites, as it is, and with mistakes in it. They wait most of the time.
+foreach(incident down lost)
+  checks(sites_${incident} servers packaging/examples/prometheus packaging/examples/compose.yml tests/two-sites
+    COMMAND ${tests}/two-sites/run ${incident})
+endforeach()
+checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
+
+add_executable(core_bench bench/core_bench.cc)
+target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)
