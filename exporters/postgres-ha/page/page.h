@@ -2,7 +2,6 @@
 #include <string>
 #include <vector>
 
-#include "common/forecast/differences.h"
 #include "common/metric.h"
 #include "common/verdict/report.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
@@ -17,19 +16,8 @@ Report Describe(const ClusterSnapshot& cluster);
 // The outages, failovers and incidents, for the status page and the log.
 std::vector<Story> EventsOf(const ClusterSnapshot& cluster);
 
-// Predicts the impact of losing each member, etcd member and HAProxy, each machine, and each site.
-std::vector<Forecast> ForecastsOf(const ClusterSnapshot& cluster);
-
-// Returns nothing unless the canaries of both servers have reported recently.
-std::optional<ServerComparison> CompareWithLeader(const ClusterSnapshot& cluster, const MemberSnapshot& standby);
-// The comparisons of all standbys that could be promoted, automatically or by an operator.
-std::vector<ServerComparison> ComparisonsOf(const ClusterSnapshot& cluster);
-
 // The machines on which no member responds at all.
 std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster);
-
-// One sentence for each objective that the servers' settings cannot meet.
-std::vector<std::string> UnmetObjectives(const ClusterSnapshot& cluster);
 
 // A diagnosis in words, for the status page and the log.
 struct Explanation : Found {

@@ -5,6 +5,7 @@
 #include "common/forecast/next_failure.h"
 #include "common/verdict/failed_machines.h"
 #include "common/verdict/words.h"
+#include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/promotion.h"

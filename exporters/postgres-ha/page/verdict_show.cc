@@ -2,6 +2,7 @@
 #include "common/metric_table.h"
 #include "common/verdict/failed_machines.h"
 #include "common/forecast/without.h"
+#include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/page/show_parts.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"

@@ -8,6 +8,7 @@
 #include "exporters/postgres-ha/eyes/haproxy_stats.h"
 #include "exporters/postgres-ha/eyes/patroni_config.h"
 #include "exporters/postgres-ha/eyes/store_eye.h"
+#include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/synchronous_standbys.h"
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/loopback.h"

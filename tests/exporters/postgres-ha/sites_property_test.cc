@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"

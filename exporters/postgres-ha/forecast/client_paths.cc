@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "exporters/postgres-ha/page/failure_scenario.h"
+#include "exporters/postgres-ha/forecast/failure_scenario.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 
 #include "common/endpoint/machines.h"
 #include "common/text/strings.h"
-#include "exporters/postgres-ha/page/page.h"
+#include "exporters/postgres-ha/forecast/forecast.h"
 
 namespace {
 

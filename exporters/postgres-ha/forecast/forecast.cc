@@ -3,8 +3,8 @@
 #include <tuple>
 
 #include "common/verdict/words.h"
-#include "exporters/postgres-ha/page/failure_scenario.h"
-#include "exporters/postgres-ha/page/page.h"
+#include "exporters/postgres-ha/forecast/failure_scenario.h"
+#include "exporters/postgres-ha/forecast/forecast.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 
 namespace {

@@ -1,5 +1,5 @@
 // The preconditions that concern the infrastructure around the members: the store and the routes.
-#include "exporters/postgres-ha/page/failure_scenario.h"
+#include "exporters/postgres-ha/forecast/failure_scenario.h"
 
 #include <algorithm>
 #include <map>
