@@ -2,7 +2,6 @@
 #include <string>
 #include <vector>
 
-#include "common/forecast/without.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
 
 // Renders a snapshot of the deployment as metrics, as one status report for each master, and as events for the log.
@@ -20,17 +19,3 @@ std::vector<Story> EventsOf(const SetSnapshot& set);
 
 // Adds all series of one replication set.
 void ShowSet(const SetSnapshot& set, Samples& out);
-
-constexpr double kElectionSeconds = 2;  // Election, promotion and announcement took 1.2 to 1.7 s in tests.
-
-// Predicts the impact of losing each node, Sentinel, machine and site now.
-std::vector<Forecast> ForecastsOf(const SetSnapshot& set);
-
-// Why it is unknown whether the replicas with renamed commands can be promoted.
-std::string RenamedCommandsText(const QuorumState& quorum);
-
-// The machines on which none of the nodes and Sentinels of this master responds.
-std::vector<std::string> FailedMachinesOf(const SetSnapshot& set);
-
-// The name of a Sentinel in a forecast.
-inline std::string SentinelPart(const std::string& sentinel) { return "Sentinel " + sentinel; }

@@ -5,7 +5,7 @@
 
 #include "common/verdict/failed_machines.h"
 #include "exporters/redis-sentinel/page/show_parts.h"
-#include "exporters/redis-sentinel/page/failure_scenario.h"
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {

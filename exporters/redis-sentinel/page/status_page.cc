@@ -1,4 +1,3 @@
-#include "exporters/redis-sentinel/page/failure_scenario.h"
 #include "exporters/redis-sentinel/page/page.h"
 
 #include <algorithm>
@@ -6,6 +5,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
 #include "exporters/redis-sentinel/verdict/replication_lag.h"

@@ -1,4 +1,5 @@
 // Each precondition of a forecast, in states where it is met, fails or is unknown.
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/page/page.h"
 
 #include <gmock/gmock.h>

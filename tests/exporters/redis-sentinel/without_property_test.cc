@@ -1,6 +1,7 @@
 // Compares each forecast with what happens in a simulation of that failure.
 #include <gtest/gtest.h>
 
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/page/page.h"
 #include "tests/exporters/redis-sentinel/watcher.h"
 

@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/page/failure_scenario.h"
+#include "exporters/redis-sentinel/forecast/failure_scenario.h"
 
 bool Scenario::KeepsReplicating(const std::string& node) const {
   const Info* info = set.nodes.Answer(node);

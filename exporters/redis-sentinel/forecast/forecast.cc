@@ -1,4 +1,4 @@
-#include "exporters/redis-sentinel/page/page.h"
+#include "exporters/redis-sentinel/forecast/forecast.h"
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +10,7 @@
 #include "common/verdict/failed_machines.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/causes.h"
-#include "exporters/redis-sentinel/page/failure_scenario.h"
+#include "exporters/redis-sentinel/forecast/failure_scenario.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {

@@ -2,7 +2,8 @@
 #include <algorithm>
 
 #include "common/text/strings.h"
-#include "exporters/redis-sentinel/page/failure_scenario.h"
+#include "exporters/redis-sentinel/forecast/failure_scenario.h"
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {

@@ -39,8 +39,6 @@ void CheckMasterFailure(const Scenario& scenario, Checklist& list);
 
 // Both nodes must respond.
 ServerComparison CompareWithMaster(const Scenario& scenario, const std::string& replica);
-// The same for every connected replica that the Sentinels may promote.
-std::vector<ServerComparison> ComparisonsOf(const SetSnapshot& set);
 // Whether the replica's masterauth is known to differ from the password of a future master. Its present link outlives
 // a change of passwords, so nothing else shows that.
 bool HasWrongMasterPassword(const NodeSettings& replica, const NodeSettings& master);
