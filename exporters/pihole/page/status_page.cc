@@ -5,6 +5,7 @@
 #include "common/forecast/next_failure.h"
 #include "common/system/internal_error.h"
 #include "common/verdict/words.h"
+#include "exporters/pihole/forecast/forecast.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {

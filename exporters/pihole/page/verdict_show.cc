@@ -1,6 +1,7 @@
 // How the verdict on the Pi-holes shows itself.
 #include "common/metric_table.h"
 #include "common/forecast/without.h"
+#include "exporters/pihole/forecast/forecast.h"
 #include "exporters/pihole/page/page.h"
 
 namespace {

@@ -23,6 +23,3 @@ Report StatusReport(const SitesSnapshot& snapshot);
 ReportCard HeadlineCard(const SitesSnapshot& snapshot);
 // The outages and failovers, for the status page and the log.
 std::vector<Story> Events(const SitesSnapshot& snapshot);
-
-// Predicts the impact of losing each site and each of its machines.
-std::vector<Forecast> Forecasts(const SitesSnapshot& snapshot);

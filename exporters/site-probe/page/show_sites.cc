@@ -1,6 +1,7 @@
 #include "common/forecast/without.h"
 #include "common/metric_table.h"
 #include "exporters/site-probe/causes.h"
+#include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/forecast/next_failure.h"
+#include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {

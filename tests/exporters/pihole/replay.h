@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "exporters/pihole/verdict/verdict.h"
+#include "exporters/pihole/forecast/forecast.h"
 #include "exporters/pihole/page/page.h"
 #include "tests/support/times.h"
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/http/trace.h"
+#include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 #include "exporters/site-probe/verdict/verdict.h"
 #include "tests/support/times.h"

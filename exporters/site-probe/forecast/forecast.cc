@@ -4,7 +4,7 @@
 #include "common/forecast/without.h"
 #include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
-#include "exporters/site-probe/page/page.h"
+#include "exporters/site-probe/forecast/forecast.h"
 
 namespace {
 

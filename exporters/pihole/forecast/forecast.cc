@@ -8,7 +8,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/forecast/without.h"
 #include "common/system/internal_error.h"
-#include "exporters/pihole/page/page.h"
+#include "exporters/pihole/forecast/forecast.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 
 #include "common/endpoint/cidr.h"
 #include "common/text/strings.h"
-#include "exporters/pihole/page/page.h"
+#include "exporters/pihole/forecast/forecast.h"
 
 namespace {
 
