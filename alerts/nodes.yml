@@ -1,7 +1,7 @@
 # Alerts on the machines that the suite uses. README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
 # - Disk and memory alerts need node_exporter. They cover the machines whose host name or address in `instance` is that of an
-#   exporter, a PostgreSQL member or a Redis node, unless the setting `node_selector` chooses others.
+#   exporter, a PostgreSQL member or a Redis node, and the machine of Prometheus itself. The setting `node_selector` chooses others.
 # - They do not fire while the installation has a disk or memory alert of its own for the same instance and mount point.
 # - `site` is the external label of the Prometheus that scrapes the machine.
 #
@@ -30,7 +30,25 @@ groups:
       - record: node:disk_used:ratio
         expr: >-
           max without (host) (
-            label_replace(
+            (
+              label_replace(
+                (
+                  (
+                    node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs|iso9660|erofs|overlay"}
+                    - node_filesystem_free_bytes
+                  )
+                  / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes)
+                )
+                unless node_filesystem_readonly == 1,
+                "host", "$1", "instance", "(.+?)(:[0-9]+)?"
+              )
+              and on (host) (
+                label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
+                or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
+                or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
+              )
+            )
+            or (
               (
                 (
                   node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs|iso9660|erofs|overlay"}
@@ -38,13 +56,11 @@ groups:
                 )
                 / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes)
               )
-              unless node_filesystem_readonly == 1,
-              "host", "$1", "instance", "(.+?)(:[0-9]+)?"
-            )
-            and on (host) (
-              label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
-              or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
-              or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
+              unless node_filesystem_readonly == 1
+              and on (namespace, env, environment, team, instance) (
+                node_filesystem_size_bytes{instance=~"(localhost|127.0.0.1|.::1.|node[-_]?exporter|host.docker.internal)(:[0-9]+)?"}
+                and on (namespace, env, environment, team) sentinel_exporter_build_info
+              )
             )
           )
 
@@ -78,14 +94,23 @@ groups:
           (
             max without (job) (
               max without (host) (
-                label_replace(
-                  1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes,
-                  "host", "$1", "instance", "(.+?)(:[0-9]+)?"
+                (
+                  label_replace(
+                    1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes,
+                    "host", "$1", "instance", "(.+?)(:[0-9]+)?"
+                  )
+                  and on (host) (
+                    label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
+                    or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
+                    or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
+                  )
                 )
-                and on (host) (
-                  label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
-                  or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
-                  or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
+                or (
+                  1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes
+                  and on (namespace, env, environment, team, instance) (
+                    node_memory_MemTotal_bytes{instance=~"(localhost|127.0.0.1|.::1.|node[-_]?exporter|host.docker.internal)(:[0-9]+)?"}
+                    and on (namespace, env, environment, team) sentinel_exporter_build_info
+                  )
                 )
               )
             ) > 0.9
@@ -103,6 +128,47 @@ groups:
           description: Caches are not counted. When nothing is left, the kernel kills a process, often the database.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/NodeMemoryNearLimit.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # It is a ticket if the settings choose the machines. Otherwise the installation may have no use for these alerts.
+      - alert: NodeMetricsMissing
+        expr: >-
+          absent(
+            max without (host) (
+              (
+                label_replace(node_memory_MemTotal_bytes, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
+                and on (host) (
+                  label_replace(sentinel_exporter_build_info, "host", "$1", "instance", "(.+?)(:[0-9]+)?")
+                  or label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")
+                  or label_replace(redis_sentinel_node_up, "host", "$1", "node", "(.+?)(:[0-9]+)?")
+                )
+              )
+              or (
+                node_memory_MemTotal_bytes
+                and on (namespace, env, environment, team, instance) (
+                  node_memory_MemTotal_bytes{instance=~"(localhost|127.0.0.1|.::1.|node[-_]?exporter|host.docker.internal)(:[0-9]+)?"}
+                  and on (namespace, env, environment, team) sentinel_exporter_build_info
+                )
+              )
+            )
+          )
+          and on () sentinel_exporter_build_info
+        for: 15m
+        keep_firing_for: 2m
+        labels:
+          severity: info
+          priority: P3
+          component: node
+        annotations:
+          summary: The disk and memory alerts cover no machine
+          description: >-
+            Prometheus has no series of node_exporter for the suite's machines, so a full disk would raise no alert. Start
+            node_exporter, or choose the machines with the setting node_selector.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/NodeMetricsMissing.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-

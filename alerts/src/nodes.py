@@ -1,25 +1,31 @@
 """The rules of alerts/nodes.yml."""
-from rule import HEALTH, P2, Rule, RuleFile, alert, record, threshold
+from rule import HEALTH, P2, P3, Rule, RuleFile, alert, record, threshold
 
 FILE = RuleFile(
     "nodes.yml", group="nodes", interval="1m", prefix="node", component="node", about="""
 Alerts on the machines that the suite uses. README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - Disk and memory alerts need node_exporter. They cover the machines whose host name or address in `instance` is that of an
-  exporter, a PostgreSQL member or a Redis node, unless the setting `node_selector` chooses others.
+  exporter, a PostgreSQL member or a Redis node, and the machine of Prometheus itself. The setting `node_selector` chooses others.
 - They do not fire while the installation has a disk or memory alert of its own for the same instance and mount point.
 - `site` is the external label of the Prometheus that scrapes the machine.
 """)
+# The hosts by which Prometheus scrapes its own machine: on Debian, and in a Compose project.
+BESIDE_PROMETHEUS = "localhost|127.0.0.1|.::1.|node[-_]?exporter|host.docker.internal"
 
 
 def host(series: str, label: str) -> str:
     return f'label_replace({series}, "host", "$1", "{label}", "(.+?)(:[0-9]+)?")'
 
 
-def on_suite_machines(series: str) -> str:
+def on_suite_machines(series: str, metric: str) -> str:
+    """metric: one of those in `series`."""
     members = 'label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")'  # Targets often have a label `host`.
     known = " or ".join((host("sentinel_exporter_build_info", "instance"), members, host("redis_sentinel_node_up", "node")))
-    return f"max without (host) ({host(series, 'instance')} and on (ANY_ENVIRONMENT, host) ({known}))"
+    # Another team's Prometheus may send its own localhost to the same store, so these must be in an exporter's environment.
+    local = f'{metric}{{instance=~"({BESIDE_PROMETHEUS})(:[0-9]+)?"}} and on () sentinel_exporter_build_info'
+    return f"""max without (host) (
+        {host(series, 'instance')} and on (ANY_ENVIRONMENT, host) ({known}) or ({series}) and on (instance) ({local}))"""
 
 
 def unless_reported(expression: str, subject: str, same: str = "instance") -> str:
@@ -30,8 +36,8 @@ def unless_reported(expression: str, subject: str, same: str = "instance") -> st
 
 def rules(all_selected: bool) -> list[Rule]:
     """all_selected: the settings choose the machines."""
-    def chosen(series: str) -> str:
-        return series if all_selected else on_suite_machines(series)
+    def chosen(series: str, metric: str = "node_memory_MemTotal_bytes") -> str:
+        return series if all_selected else on_suite_machines(series, metric)
 
     return [
         threshold("node:disk_used_objective_ratio", 0.85, "The share of a file system that may be in use.", recorded=True),
@@ -47,7 +53,7 @@ def rules(all_selected: bool) -> list[Rule]:
                 (node_filesystem_size_bytes{fstype!~"tmpfs|ramfs|squashfs|iso9660|erofs|overlay"}
                   - node_filesystem_free_bytes)
                 / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes)
-                unless node_filesystem_readonly == 1""")),
+                unless node_filesystem_readonly == 1""", "node_filesystem_size_bytes")),
         alert(
             "NodeDiskNearLimit", P2, for_="5m", site="",
             expr=unless_reported("max without (job) (node:disk_used:ratio) > scalar(node:disk_used_objective_ratio)",
@@ -65,6 +71,16 @@ def rules(all_selected: bool) -> list[Rule]:
                 > scalar(node:memory_used_objective_ratio)""", "outofmemory|memory.*(high|low|usage|util)"),
             summary="{{ $labels.instance }}: {{ $value | humanizePercentage }} of its memory is in use",
             description="Caches are not counted. When nothing is left, the kernel kills a process, often the database.",
+            dashboard=HEALTH),
+
+        alert(
+            "NodeMetricsMissing", P2 if all_selected else P3, for_="15m", site="",
+            why="It is a ticket if the settings choose the machines. Otherwise the installation may have no use for these alerts.",
+            expr=f"absent({chosen('node_memory_MemTotal_bytes')}) and on () sentinel_exporter_build_info",
+            summary="The disk and memory alerts cover no machine",
+            description="""
+                Prometheus has no series of node_exporter for the suite's machines, so a full disk would raise no alert. Start
+                node_exporter, or choose the machines with the setting node_selector.""",
             dashboard=HEALTH),
 
         alert(

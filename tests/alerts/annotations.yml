@@ -114,6 +114,11 @@ NodeDiskNearLimit:
 NodeMemoryNearLimit:
   dashboard: sentinel-component-health
   description: Caches are not counted. When nothing is left, the kernel kills a process, often the database.
+NodeMetricsMissing:
+  dashboard: sentinel-component-health
+  description: >-
+    Prometheus has no series of node_exporter for the suite's machines, so a full disk would raise no alert. Start
+    node_exporter, or choose the machines with the setting node_selector.
 NodeStateNotSaved:
   dashboard: sentinel-component-health
   description: >-

@@ -143,3 +143,42 @@ tests:
       - eval_time: 7m
         expr: 'count by (mountpoint) (ALERTS{alertname="NodeDiskNearLimit"})'
         exp_samples: [{labels: '{mountpoint="/wal"}', value: 1}]
+
+  - name: "NodeDiskNearLimit: the machine of Prometheus, as Debian and Compose name it; other teams' machines are quiet"
+    interval: 15s
+    input_series:
+      - {series: 'sentinel_exporter_build_info{instance="10.0.0.9:10062"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="localhost:9100"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="localhost:9100"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="localhost:9100"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="node-exporter:9100"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="node-exporter:9100"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="node-exporter:9100"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="localhost:9100",team="search"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="localhost:9100",team="search"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="localhost:9100",team="search"}', values: 1x40}
+      - {series: 'node_filesystem_size_bytes{instance="search1:9100"}', values: 100x40}
+      - {series: 'node_filesystem_free_bytes{instance="search1:9100"}', values: 1x40}
+      - {series: 'node_filesystem_avail_bytes{instance="search1:9100"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'count by (instance) (ALERTS{alertname="NodeDiskNearLimit"})'
+        exp_samples: [{labels: '{instance="localhost:9100"}', value: 1}, {labels: '{instance="node-exporter:9100"}', value: 1}]
+
+  - name: "NodeMetricsMissing: fires after 15 min with only a foreign machine, for two observers once; resolves when the
+      missing node_exporter starts"
+    interval: 15s
+    input_series:
+      - {series: 'sentinel_exporter_build_info{instance="a:10061"}', values: 1x100}
+      - {series: 'sentinel_exporter_build_info{instance="b:10061"}', values: 1x100}
+      - {series: 'node_memory_MemTotal_bytes{instance="foreign:9100"}', values: 100x100}
+      - {series: 'node_memory_MemTotal_bytes{instance="localhost:9100"}', values: _x72 100x28}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: NodeMetricsMissing}
+      - eval_time: 16m
+        alertname: NodeMetricsMissing
+        exp_alerts:
+          - exp_labels: {severity: info, priority: P3, component: node}
+            exp_annotations:
+              summary: The disk and memory alerts cover no machine
+      - {eval_time: 23m, alertname: NodeMetricsMissing}
