@@ -4,7 +4,6 @@ Neither Alertmanager nor Prometheus 2.42 can include another file. The entries s
 replaces them. All other lines stay as they are.
 """
 import difflib
-import glob
 import json
 import pathlib
 import re
@@ -16,6 +15,7 @@ import yaml  # type: ignore[import]
 
 import suite
 from inhibitions import inhibit_entries
+from preflight import matched_files, warnings
 from settings import Settings, SettingsError
 from wiring import DISCARD, route, scrape_jobs
 
@@ -54,15 +54,9 @@ def _names(config: Any, key: str, name: str) -> list[str]:
     return [str(entry.get(name)) for entry in _at(config, (key,)) if isinstance(entry, dict)]
 
 
-def _matched_files(config: Any, key: str, folder: pathlib.Path) -> set[pathlib.Path]:
-    """As in Prometheus, `**` means no more than `*`."""
-    patterns = [pathlib.Path(glob.escape(str(folder)), str(pattern)) for pattern in _at(config, (key,))]
-    return {pathlib.Path(path).resolve() for pattern in patterns for path in glob.glob(str(pattern))}
-
-
 def _rule_file_entries(config: Any, folder: pathlib.Path) -> str:
     """A configuration that names some of the suite's files gets the others, one by one."""
-    loaded = _matched_files(config, "rule_files", folder)
+    loaded = matched_files(config, "rule_files", folder)
     files = sorted((folder / RULES_FOLDER).glob("*.yml"))
     missing = [file.name for file in files if file.resolve() not in loaded]
     return "".join(f"- {RULES_FOLDER}/{name}\n" for name in (["*.yml"] if len(missing) == len(files) else missing))
@@ -72,12 +66,14 @@ def _prometheus_entries(config: Any, folder: pathlib.Path, settings: Settings) -
     rules = (folder / RULES_FOLDER).resolve()
     if not all((rules / f"{name}.yml").is_file() for name in ("links", *settings.exporters)):
         raise CannotPatch(f"the rules are not in {rules}; write them first with `sentinel-rules rules`")
-    loads_jobs = rules / suite.JOBS_FILE in _matched_files(config, "scrape_config_files", folder)
+    loads_jobs = rules / suite.JOBS_FILE in matched_files(config, "scrape_config_files", folder)
     for exporter in settings.targets:
         if settings.jobs[exporter] in _names(config, "scrape_configs", "job_name"):
             raise CannotPatch(f"scrape_configs: already has the job {settings.jobs[exporter]!r}; remove it, or choose another "
                               f"name with jobs.{exporter} in the settings")
-    return {("rule_files",): _rule_file_entries(config, folder),
+    alertmanagers = f"- static_configs:\n    - targets: {json.dumps(settings.alertmanagers)}\n"
+    return {("alerting", "alertmanagers"): alertmanagers if settings.alertmanagers else "",
+            ("rule_files",): _rule_file_entries(config, folder),
             ("scrape_configs",): "" if loads_jobs else scrape_jobs(settings)}
 
 
@@ -119,17 +115,23 @@ def _below(text: str, key: yaml.Node, lines: str, indent: int) -> str:
 def _with_entries(text: str, keys: Keys, entries: str) -> str:
     """Puts the entries first in their list, in the style and at the indentation of that list."""
     parent_key, mapping = None, yaml.compose(_readable(text), yaml.SafeLoader)
+    name, empty = keys[-1], "[]"
     if len(keys) > 1:
         parent_key, mapping = _entry(mapping, keys[0]) or (None, mapping)
-    found = _entry(mapping, keys[-1])
+        if not parent_key:
+            name, empty = keys[0], "{}"
+        elif isinstance(mapping, yaml.ScalarNode):
+            text = text[:mapping.start_mark.index] + text[mapping.end_mark.index:]
+            return _with_entries(_below(text, parent_key, f"{name}:\n", parent_key.start_mark.column + 2), keys, entries)
+    found = _entry(mapping, name)
     if not found:
         if mapping.flow_style:
-            text = _inserted(text, text.index("{", mapping.start_mark.index) + 1, f"{keys[-1]}: [], ")
+            text = _inserted(text, text.index("{", mapping.start_mark.index) + 1, f"{name}: {empty}, ")
         elif parent_key:
-            text = _below(text, parent_key, f"{keys[-1]}:\n", mapping.value[0][0].start_mark.column)
+            text = _below(text, parent_key, f"{name}:\n", mapping.value[0][0].start_mark.column)
         else:
             # The mapping ends before a closing "...", and may be indented as a whole.
-            text = _inserted(text, mapping.end_mark.index, " " * mapping.start_mark.column + f"{keys[-1]}:\n")
+            text = _inserted(text, mapping.end_mark.index, " " * mapping.start_mark.column + f"{name}:\n")
         return _with_entries(text, keys, entries)
     key, value = found
     if value.tag.endswith(":null") and value.value:
@@ -148,6 +150,9 @@ def _with_entries(text: str, keys: Keys, entries: str) -> str:
 def _with_first(config: Any, keys: Keys, entries: Sequence[Any]) -> Any:
     if not keys:
         return [*entries, *(config or [])]
+    config = config or {}
+    if not isinstance(config, dict):
+        raise CannotPatch(f"the key above {keys[0]} must have keys with values")
     return config | {keys[0]: _with_first(config.get(keys[0]), keys[1:], entries)}
 
 
@@ -192,14 +197,29 @@ def _with_line_endings(new: str, old: str) -> list[str]:
     return lines
 
 
+def _read(path: pathlib.Path) -> str:
+    with path.open("rb") as file:
+        content = file.read(LARGEST_FILE_BYTES + 1)
+    if len(content) > LARGEST_FILE_BYTES:
+        raise CannotPatch(f"is larger than {LARGEST_FILE_BYTES} bytes")
+    return content.decode()
+
+
+def warnings_for(path: pathlib.Path, rules: pathlib.Path, settings: Settings) -> list[str]:
+    """The warnings on a prometheus.yml. Any other file has none, and `patch_for` reports one that cannot be read."""
+    try:
+        config = _load(_without_entries(_read(path).replace("\r\n", "\n"))) if path.is_file() else None
+        if not isinstance(config, dict) or "route" in config:
+            return []
+        return [f"{path}: warning: {text}" for text in warnings(config, path.parent, rules, settings)]
+    except (OSError, CannotPatch, yaml.YAMLError, ValueError, RecursionError):
+        return []
+
+
 def patch_for(path: pathlib.Path, settings: Settings) -> str:
     """A unified diff without context, which could show passwords. Raises SettingsError."""
     try:
-        with path.open("rb") as file:
-            content = file.read(LARGEST_FILE_BYTES + 1)
-        if len(content) > LARGEST_FILE_BYTES:
-            raise CannotPatch(f"is larger than {LARGEST_FILE_BYTES} bytes")
-        old = content.decode()
+        old = _read(path)
         new = patched(old.replace("\r\n", "\n"), path.parent, settings)
         if _load(new) == _load(old):
             return ""

@@ -16,6 +16,8 @@ from promql import Matcher, parse_matchers
 
 EXPORTERS = ("postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe")
 FIRST_PORT = 10061  # The exporters' ports follow in the order above.
+NODE_PORT, ALERTMANAGER_PORT = 9100, 9093
+NODE_JOB = "sentinel-node"  # The job of `node_targets`.
 LINKS = ("runbooks", "dashboards", "status")
 LARGEST_FILE_BYTES = 1 << 20
 MOST_VALUES = 200_000
@@ -49,12 +51,15 @@ class SettingsError(Exception):
 
 @dataclass(frozen=True)
 class Settings:
+    file: Optional[pathlib.Path] = field(default=None, compare=False)
     selector: tuple[Matcher, ...] = ()
     node_selector: tuple[Matcher, ...] = ()
     keep_labels: tuple[str, ...] = ("namespace", "env", "environment", "team")
     exporters: tuple[str, ...] = EXPORTERS
     jobs: dict[str, str] = field(default_factory=lambda: {name: name for name in EXPORTERS})
     targets: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    node_targets: tuple[str, ...] = ()
+    alertmanagers: tuple[str, ...] = ()
     target_labels: dict[str, str] = field(default_factory=dict)
     receivers: dict[str, str] = field(default_factory=dict)
     links: dict[str, str] = field(default_factory=dict)
@@ -247,19 +252,21 @@ def _jobs(value: _Value) -> dict[str, str]:
 
 
 def _address(value: _Value, default_port: int) -> str:
-    address = value.text(r"([\w.-]+|\[[\da-fA-F:.]+\])(:[1-9]\d{0,4})?", "the exporter's HOST or HOST:PORT")
+    address = value.text(r"([\w.-]+|\[[\da-fA-F:.]+\])(:[1-9]\d{0,4})?", "HOST or HOST:PORT")
     port = re.search(r":(\d+)$", address)
     if port and int(port[1]) > 65535:
         value.fail(f"{port[1]} is not a port")
     return address if port else f"{address}:{default_port}"
 
 
+def _addresses(value: _Value, default_port: int) -> tuple[str, ...]:
+    items = value.items() if isinstance(value.node, yaml.SequenceNode) and value.node.value else [value]
+    return tuple(dict.fromkeys(_address(item, default_port) for item in items))
+
+
 def _targets(value: _Value) -> dict[str, tuple[str, ...]]:
-    targets = {}
-    for exporter, one in value.entries(EXPORTERS, "exporter").items():
-        addresses = one.items() if isinstance(one.node, yaml.SequenceNode) and one.node.value else [one]
-        targets[exporter] = tuple(dict.fromkeys(_address(each, FIRST_PORT + EXPORTERS.index(exporter)) for each in addresses))
-    return targets
+    return {exporter: _addresses(one, FIRST_PORT + EXPORTERS.index(exporter))
+            for exporter, one in value.entries(EXPORTERS, "exporter").items()}
 
 
 def _target_label(name: str, value: _Value, known: Known) -> str:
@@ -333,8 +340,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
     """Raises SettingsError."""
     document = _document(path)
     keys = ("selector", "node_selector", "keep_labels", "exporters", "jobs", "targets", "target_labels", "receivers", "links",
-            "thresholds", "for", "leave_out", "kubernetes")
-    fields: dict[str, Any] = {}
+            "thresholds", "for", "leave_out", "kubernetes", "node_targets", "alertmanagers")
+    fields: dict[str, Any] = {"file": path.resolve()}
     entries = _Value(document, str(path), "").entries(keys) if document else {}
     for key, value in entries.items():
         if key in ("selector", "node_selector"):
@@ -347,6 +354,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields[key] = _jobs(value)
         elif key == "targets":
             fields[key] = _targets(value)
+        elif key in ("node_targets", "alertmanagers"):
+            fields[key] = _addresses(value, NODE_PORT if key == "node_targets" else ALERTMANAGER_PORT)
         elif key == "target_labels":
             fields[key] = {name: _target_label(name, one, known) for name, one in value.entries().items()}
         elif key == "receivers":
@@ -365,6 +374,8 @@ def read_settings(path: pathlib.Path, known: Known) -> Settings:
             fields |= _kubernetes(value)
     if fields.get("targets"):
         fields.setdefault("exporters", tuple(fields["targets"]))
+    if "node_targets" in fields:
+        fields.setdefault("node_selector", (Matcher("job", "=", f'"{NODE_JOB}"'),))
     settings = Settings(**fields)
     for exporter in settings.targets:
         if exporter not in settings.exporters:

@@ -76,7 +76,7 @@ def rule_files(settings: Settings) -> dict[str, str]:
     files = {file.path: rule_file(f"{file.about.strip()}\n\n{MARK}", groups_of(file, rules, settings))
              for file, rules in sources(settings)}
     files["links.yml"] = rule_file(LINKS, [links_group(settings)])
-    if settings.targets:
+    if settings.targets or settings.node_targets:
         files[JOBS_FILE] = ("# Add these jobs to your prometheus.yml. Prometheus 2.43 and later can also load this file with\n"
                             f"# scrape_config_files.\n# {MARK}\n{_listed('scrape_configs', scrape_jobs(settings))}")
     return files

@@ -2,7 +2,7 @@
 import json
 from collections.abc import Sequence
 
-from settings import Settings
+from settings import NODE_JOB, Settings
 
 # The receiver without any channel.
 DISCARD = "sentinel-discard"
@@ -11,9 +11,12 @@ DISCARD = "sentinel-discard"
 def scrape_jobs(settings: Settings) -> str:
     """The entries of `scrape_configs`."""
     labels = f"      labels: {json.dumps(settings.target_labels, ensure_ascii=False)}\n" if settings.target_labels else ""
-    return "".join(f"- job_name: {json.dumps(settings.jobs[exporter], ensure_ascii=False)}\n  scrape_interval: 15s\n"
+    jobs = {settings.jobs[exporter]: addresses for exporter, addresses in settings.targets.items()}
+    if settings.node_targets:
+        jobs[NODE_JOB] = settings.node_targets
+    return "".join(f"- job_name: {json.dumps(job, ensure_ascii=False)}\n  scrape_interval: 15s\n"
                    f"  static_configs:\n    - targets: {json.dumps(addresses)}\n{labels}"
-                   for exporter, addresses in settings.targets.items())
+                   for job, addresses in jobs.items())
 
 
 def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:

@@ -1,6 +1,6 @@
 # Settings for sentinel-rules, which writes the rules, jobs, routes and dashboards for your installation. Every key is optional.
 #
-#     sentinel-rules rules --settings sentinel-rules.yml /etc/prometheus/sentinel
+#     sentinel-rules rules --settings /etc/sentinel/rules.yml /etc/prometheus/sentinel
 
 # Where Prometheus reaches each exporter, as HOST or HOST:PORT. They become its scrape job, and the links to the runbooks
 # and the status page. Write the job yourself for an exporter that requires TLS or a login.
@@ -9,6 +9,9 @@ targets:
   redis-sentinel: 10.0.0.9:10062
   backup-status: 10.0.0.9
 target_labels: {cluster: eu1, namespace: shop-prod}
+
+# The Alertmanagers that `sentinel-rules patch` adds to a prometheus.yml that has none, as HOST or HOST:PORT.
+# alertmanagers: [10.0.0.9, 10.1.0.9]
 
 # Receivers of your alertmanager.yml. `page` gets P0 and P1. `ticket` gets P2, and defaults to that of your top route.
 receivers: {page: pager, ticket: mail}
@@ -30,8 +33,10 @@ jobs:
   postgres-ha: postgres-ha-exporter
   redis-sentinel: redis-sentinel-exporter
 
-# The machines for disk and memory alerts. The default is the machines of the exporters and of the servers they monitor.
+# The machines for disk and memory alerts. The default is those of Prometheus, the exporters and the monitored servers.
 node_selector: 'job="node", instance=~"db.*"'
+# Instead, if Prometheus does not scrape their node_exporter yet: these become the job sentinel-node.
+# node_targets: [10.0.0.11, "10.0.0.12:9100"]
 
 # The links in notifications. A link without an address is left out.
 links:
