@@ -145,7 +145,8 @@ class YamlBuilder : public YAML::EventHandler {
   bool BeginsBlock(const YAML::Mark& mark) const {
     if (mark.line >= static_cast<int>(lines_.size())) return false;
     const std::string_view line = lines_[mark.line];
-    return line.find_first_of("|>", mark.column) == static_cast<std::size_t>(mark.column);
+    const auto column = static_cast<std::size_t>(mark.column);
+    return column < line.size() && (line[column] == '|' || line[column] == '>');
   }
 
   bool KeyExpected() const {
