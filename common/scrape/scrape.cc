@@ -28,6 +28,7 @@ struct Scraper::State {
     std::string name;
     std::shared_ptr<Judge> judge;
     int max_samples;
+    std::function<std::vector<Unmatched>()> unmatched;
   };
   struct Dropped {
     std::map<std::string, double> totals;  // By the name of the group.
@@ -115,7 +116,7 @@ void Scraper::Set(const std::vector<Group>& groups) {
   for (const Group& group : groups) {
     std::vector<Target> targets = group.targets();
     const int max_samples = kVerdictSamples + kVerdictSamplesPerTarget * static_cast<int>(targets.size());
-    if (group.judge) judges.push_back({group.name, group.judge, max_samples});
+    if (group.judge) judges.push_back({group.name, group.judge, max_samples, group.unmatched});
     for (Target& target : targets) {
       if (!names.emplace(target.kind, target.name).second) {
         Log(Level::kError, "two targets have the same name: ignoring the second",
@@ -232,6 +233,14 @@ std::vector<Report> Scraper::Reports(const Now& now) const {
       NameExceptions(report);
       all.push_back(std::move(report));
     }
+  return all;
+}
+
+std::vector<Unmatched> Scraper::UnmatchedSites() const {
+  std::vector<Unmatched> all;
+  for (auto& group : state_->set.With([](State::Set& s) { return s.judges; }))
+    if (group.unmatched)
+      Contain("matching sites", [&] { std::ranges::move(group.unmatched(), std::back_inserter(all)); }).IgnoreError();
   return all;
 }
 

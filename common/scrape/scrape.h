@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "common/deadline.h"
+#include "common/endpoint/unmatched.h"
 #include "common/metric.h"
 #include "common/verdict/judge.h"
 
@@ -139,6 +140,7 @@ struct Group {
   std::function<std::vector<Target>()> targets;  // as known now; asked again after Hooks::refresh
   std::function<std::vector<ProbeTarget>()> probes = nullptr;  // likewise; may be null
   std::function<std::vector<CoverageGap>()> gaps = nullptr;    // for --check-config=connect; may be null
+  std::function<std::vector<Unmatched>()> unmatched = nullptr;  // its own sites and their servers; may be null
 };
 
 // How a target fares, for the status page.
@@ -186,6 +188,7 @@ class Scraper {
   std::vector<TargetState> States() const;
   std::vector<std::string> Overflows() const;  // A sentence for each limit that the last scrape exceeded.
   std::vector<Report> Reports(const Now& now) const;  // of all judges
+  std::vector<Unmatched> UnmatchedSites() const;      // of all groups
   bool ready() const;                  // the first look at every target is over
   int rounds() const;                  // collections made so far
   int shared() const;                  // scrapes that joined the collection of another one
