@@ -18,10 +18,11 @@ std::string ConfigurationName(const Exporter& exporter, const std::string& file)
 // in coverage. Returns the exit code: 1 if the file is invalid or a target fails, and otherwise 0.
 int CheckConfig(const Exporter& exporter, const std::string& file, bool connect);
 
-// The top-level keys that the forecasts of every exporter share.
+// The top-level keys that every exporter has. `machines` and `peers` may come from the file that `include` names.
 struct SharedKeys {
   std::vector<DeclaredMachine> machines;
   std::vector<std::string> accepted_differences;
+  Fields peers;
 };
 
 SharedKeys ReadSharedKeys(Fields& config);

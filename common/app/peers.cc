@@ -92,8 +92,8 @@ std::vector<Target> TargetsOf(const PeerOptions& options, const std::shared_ptr<
 
 absl::StatusOr<std::vector<Group>> Peers::Load(const Exporter& exporter, Fields& config,
                                                const std::vector<Group>& running) {
-  const PeerOptions options = ReadPeers(config.Map("peers"));
   SharedKeys shared = ReadSharedKeys(config);
+  const PeerOptions options = ReadPeers(shared.peers);
   auto groups = exporter.load(config, running);
   if (!groups.ok()) return groups;
   ApplySharedKeys(std::move(shared));

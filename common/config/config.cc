@@ -149,6 +149,12 @@ std::string Lines(const ConfigDocument& document, std::vector<ConfigDocument::Er
   return text;
 }
 
+std::string LinesOfBothFiles(const ConfigDocument& document, std::vector<ConfigDocument::Error> ConfigDocument::*list) {
+  const std::string own = Lines(document, document.*list);
+  const std::string included = document.included ? LinesOfBothFiles(*document.included, list) : "";
+  return own + (own.empty() || included.empty() ? "" : "\n") + included;
+}
+
 }  // namespace
 
 Fields::Fields(std::shared_ptr<ConfigDocument> document, std::shared_ptr<ConfigNode> node)
@@ -169,6 +175,17 @@ Fields Fields::FromFile(const std::string& file) {
   fields.document_->Add(0, 0, std::string(text.status().message()));
   fields.document_->broken = true;
   return fields;
+}
+
+Fields Fields::Include(std::string_view key) {
+  const std::string name = String(key);
+  if (name.empty()) return FromText("", "");
+  const std::string file = std::filesystem::path(document_->file).parent_path() / name;
+  const auto text = ReadFile(file, kMaxConfigBytes);
+  if (!text.ok()) Error(key, Shown(name) + ": " + std::string(text.status().message()));
+  Fields included = FromText(file, text.value_or(""));
+  document_->included = included.document_;
+  return included;
 }
 
 ConfigNode* Fields::Find(std::string_view key, int kind, const char* what) {
@@ -404,12 +421,14 @@ bool Fields::Once(std::set<std::string>& given, std::string_view key, const std:
 }
 
 absl::Status Fields::Finish() {
-  std::set<std::pair<int, int>> reported;
-  for (const auto& error : document_->errors) reported.emplace(error.line, error.column);
-  FindMisplacedCredentials(*document_->root, "", reported, *document_);
-  FindUnknownKeys(*document_->root, *document_);
-  if (document_->errors.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError(Lines(*document_, document_->errors));
+  for (auto document = document_; document != nullptr; document = document->included) {
+    std::set<std::pair<int, int>> reported;
+    for (const auto& error : document->errors) reported.emplace(error.line, error.column);
+    FindMisplacedCredentials(*document->root, "", reported, *document);
+    FindUnknownKeys(*document->root, *document);
+  }
+  const std::string errors = LinesOfBothFiles(*document_, &ConfigDocument::errors);
+  return errors.empty() ? absl::OkStatus() : absl::InvalidArgumentError(errors);
 }
 
-std::string Fields::Warnings() const { return Lines(*document_, document_->warnings); }
+std::string Fields::Warnings() const { return LinesOfBothFiles(*document_, &ConfigDocument::warnings); }

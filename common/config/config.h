@@ -18,6 +18,7 @@ struct ConfigNode;
 //   postgres-ha.yml:3:5: unknown key 'tmieout' (did you mean 'timeout'?)
 //   postgres-ha.yml:3:14: timeout: not a duration: '5 parsecs' (like 250ms, 5s, 2m, 1h)
 // In any value ${NAME} becomes the environment variable (unset: an error that names it), $$ is $.
+// If the variable of ${?NAME} is unset or empty, the innermost list item around it is left out, or else its key.
 // A key without a value ("targets:" and nothing below it) counts as not given.
 //
 // Reading collects errors instead of returning them one by one: read all fields of all maps, then
@@ -34,6 +35,10 @@ class Fields {
   static Fields FromFile(const std::string& file);
   // With `list_key`, the text may be a list, which then stands under that key.
   static Fields FromText(const std::string& file, std::string_view text, std::string_view list_key = "");
+
+  // The top map of the file that `key` names, relative to this file; an empty map without that key. Finish() and
+  // Warnings() of this file cover it.
+  Fields Include(std::string_view key);
 
   bool Has(std::string_view key) const;
   std::vector<std::string> Keys() const;  // for a map whose keys are names that people gave

@@ -55,6 +55,11 @@ bool IsInTypographicQuotes(std::string_view text) {
   return any([&](auto quote) { return text.starts_with(quote); }) && any([&](auto quote) { return text.ends_with(quote); });
 }
 
+// The lists in `node` do not count, because they have dropped their own items.
+bool LacksVariable(const ConfigNode& node) {
+  return node.lacks_variable || std::ranges::any_of(node.entries, [](auto& entry) { return LacksVariable(*entry.second.value); });
+}
+
 // An error whose message says all, so that it needs no hint.
 struct ExplainedError : YAML::ParserException {
   using ParserException::ParserException;
@@ -125,13 +130,17 @@ class YamlBuilder : public YAML::EventHandler {
       if (merged.value->kind != ConfigNode::kList) Merge(*merged.value, *level.node);
       for (const auto& item : merged.value->items) Merge(*item, *level.node);
     }
+    const std::size_t earlier_errors = level.earlier_errors;
     open_.pop_back();
+    // The other variables of an item that is left out need no value.
+    if (DropIncompleteItem()) document_.errors.resize(earlier_errors);
   }
 
  private:
   struct Level {
     std::shared_ptr<ConfigNode> node;
     bool in_brackets = false;
+    std::size_t earlier_errors = 0;  // of the document, when this level began
     bool value_expected = false;  // in a map: its key was read
     ConfigNode::Entry* entry = nullptr;  // where the value goes, null if the key is a duplicate
     std::list<ConfigNode::Entry> merged = {};  // the values of the key "<<"
@@ -167,6 +176,11 @@ class YamlBuilder : public YAML::EventHandler {
 
   void SetValue(ConfigNode& node, const std::string& written) {
     auto expanded = config_internal::Expand(written);
+    if (absl::IsNotFound(expanded.status())) {
+      node.kind = ConfigNode::kNull;
+      node.lacks_variable = true;
+      return;
+    }
     if (!expanded.ok()) return document_.Add(node.line, node.column, std::string(expanded.status().message()));
     node.value = *std::move(expanded);
     if (HoldsCredentials(node.value)) node.with_credentials = std::exchange(node.value, Redacted(node.value));
@@ -212,7 +226,16 @@ class YamlBuilder : public YAML::EventHandler {
     if (KeyExpected()) Refuse(mark, "a key must be a single value");
     if (open_.size() == kMaxYamlDepth) Refuse(mark, "nested deeper than " + std::to_string(kMaxYamlDepth));
     Put(node);
-    open_.push_back({.node = std::move(node), .in_brackets = style == YAML::EmitterStyle::Flow});
+    open_.push_back({.node = std::move(node), .in_brackets = style == YAML::EmitterStyle::Flow, .earlier_errors = document_.errors.size()});
+  }
+
+  // If a list is being read and its last item lacks an optional variable, removes that item and returns true.
+  bool DropIncompleteItem() {
+    if (open_.empty()) return false;
+    auto& items = open_.back().node->items;
+    if (items.empty() || !LacksVariable(*items.back())) return false;
+    items.pop_back();
+    return true;
   }
 
   void Put(std::shared_ptr<ConfigNode> node) {
@@ -221,6 +244,7 @@ class YamlBuilder : public YAML::EventHandler {
       document_.root = std::move(node);
     } else if (Level& level = open_.back(); level.node->kind == ConfigNode::kList) {
       level.node->items.push_back(std::move(node));
+      DropIncompleteItem();
     } else {
       if (level.entry != nullptr) level.entry->value = std::move(node);
       level.value_expected = false;

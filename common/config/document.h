@@ -25,6 +25,7 @@ struct ConfigNode {
   std::vector<std::shared_ptr<ConfigNode>> items;     // kList
   std::map<std::string, Entry, std::less<>> entries;  // kMap
 
+  bool lacks_variable = false;               // kNull, because its ${?NAME} has no value
   bool has_alias = false;                    // it has an anchor that is used
   bool is_secret = false;                    // its key may hold credentials
   bool handed_out = false;                   // as Fields: unknown keys are errors
@@ -46,6 +47,7 @@ struct ConfigDocument {
   std::string file;
   bool is_file = false;  // not the text that stands for "no file given"
   std::shared_ptr<ConfigNode> root = std::make_shared<ConfigNode>();
+  std::shared_ptr<ConfigDocument> included;  // See Fields::Include().
   std::vector<Error> errors, warnings;
   bool broken = false;  // not YAML at all: what else is wrong with it is not worth saying
 
@@ -59,7 +61,8 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
 
 namespace config_internal {
 
-// Puts environment variables into `text`, see config.h. Errors do not contain the text.
+// Puts environment variables into `text`, see config.h. Errors do not contain the text. NotFound means that an
+// optional variable has no value.
 absl::StatusOr<std::string> Expand(std::string_view text);
 // The first variable in `text` whose name says that it holds a secret, or "".
 std::string SecretVariableIn(std::string_view text);

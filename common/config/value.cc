@@ -56,14 +56,17 @@ bool IsSecretVariable(std::string_view name) {
   return NamesSecret(name) || std::ranges::any_of(kEndings, [&](auto ending) { return lower.ends_with(ending); });
 }
 
-// The value of the variable at the start of `text`, which is "${NAME}...".
+// The value of the variable at the start of `text`, which is "${NAME}..." or "${?NAME}...".
 absl::StatusOr<std::string> Variable(std::string_view text) {
   std::size_t end = text.find('}');
   std::string name(text.substr(2, end == text.npos ? 0 : end - 2));
+  const bool is_optional = name.starts_with('?');
+  if (is_optional) name.erase(0, 1);
   if (!IsVariableName(name)) {
     return absl::InvalidArgumentError("'${' must be followed by NAME} (write $$ for $)");
   }
   const char* value = getenv(name.c_str());
+  if (is_optional && (value == nullptr || *value == '\0')) return absl::NotFoundError(name);
   if (value == nullptr) {
     return absl::InvalidArgumentError("environment variable " + name + " is not set");
   }
@@ -90,6 +93,7 @@ std::size_t Distance(std::string_view a, std::string_view b) {
 
 absl::StatusOr<std::string> Expand(std::string_view text) {
   std::string out;
+  absl::Status error;  // It does not count if an optional variable follows that has no value.
   while (!text.empty()) {
     std::size_t used = 1;
     if (text.substr(0, 2) == "$$") {
@@ -97,14 +101,16 @@ absl::StatusOr<std::string> Expand(std::string_view text) {
       out += '$';
     } else if (text.substr(0, 2) == "${") {
       auto value = Variable(text);
-      if (!value.ok()) return value;
-      used = text.find('}') + 1;
-      out += *value;
+      if (absl::IsNotFound(value.status())) return value;
+      error.Update(value.status());
+      used = std::min(text.find('}'), text.size() - 1) + 1;
+      out += value.value_or("");
     } else {
       out += text[0];
     }
     text.remove_prefix(used);
   }
+  if (!error.ok()) return error;
   return out;
 }
 

@@ -2,26 +2,16 @@
 
 #include <unistd.h>
 
-#include <map>
-#include <memory>
+#include <algorithm>
 
 #include "common/guarded.h"
 #include "common/text/strings.h"
 
 namespace {
 
-using MachinesByHost = std::map<std::string, std::shared_ptr<const DeclaredMachine>>;
-
-Guarded<MachinesByHost>& DeclaredMachines() {
-  static auto* const machines = new Guarded<MachinesByHost>;
+Guarded<MachineIndex>& ProcessMachines() {
+  static auto* const machines = new Guarded<MachineIndex>;
   return *machines;
-}
-
-std::shared_ptr<const DeclaredMachine> MachineAt(const std::string& normal_host) {
-  return DeclaredMachines().With([&](const MachinesByHost& machines) {
-    const auto found = machines.find(normal_host);
-    return found == machines.end() ? nullptr : found->second;
-  });
 }
 
 }  // namespace
@@ -32,30 +22,73 @@ std::string NormalHost(std::string_view host) {
   return name == "127.0.0.1" || name == "::1" ? "localhost" : name;
 }
 
-void DeclareMachines(std::vector<DeclaredMachine> machines, std::string_view own_host) {
-  MachinesByHost by_host;
-  for (DeclaredMachine& machine : machines) {
+MachineIndex::MachineIndex(MachineList machines, std::string_view own_host) : machines_(std::move(machines)) {
+  for (std::size_t i = 0; i < machines_.size(); ++i) {
+    DeclaredMachine& machine = machines_[i];
     machine.name = NormalHost(machine.name);
     for (std::string& address : machine.addresses) address = NormalHost(address);
-    const auto shared = std::make_shared<const DeclaredMachine>(machine);
-    by_host[machine.name] = shared;
-    for (const std::string& address : machine.addresses) by_host[address] = shared;
+    by_host_.emplace(machine.name, i);
   }
-  for (std::string_view name : {own_host, own_host.substr(0, own_host.find('.'))})
-    if (const auto own = by_host.find(NormalHost(name)); own != by_host.end())
-      by_host.emplace("localhost", own->second);
-  DeclaredMachines().With([&](MachinesByHost& declared) { declared = std::move(by_host); });
+  for (std::size_t i = 0; i < machines_.size(); ++i)
+    for (const std::string& address : machines_[i].addresses) by_host_.emplace(address, i);
+  for (std::string_view name : {own_host.substr(0, own_host.find('.')), own_host})
+    if (const auto found = by_host_.find(NormalHost(name)); found != by_host_.end()) own_ = found->second;
+  if (own_) {
+    by_host_.emplace("localhost", *own_);
+    for (const std::string& address : machines_[*own_].addresses)
+      if (std::size_t& owner = by_host_[address]; machines_[owner].name != address) owner = *own_;
+  }
+  for (auto& [host, owner] : by_host_)
+    if (const auto network = ParseCidr(host)) by_network_.emplace_back(*network, owner);
+  std::ranges::stable_sort(by_network_, std::greater(), [](auto& entry) { return entry.first.prefix_bits; });
+}
+
+const DeclaredMachine* MachineIndex::Find(std::string_view host) const {
+  if (machines_.empty()) return nullptr;
+  const std::string normal_host = NormalHost(host);
+  if (const auto found = by_host_.find(normal_host); found != by_host_.end()) return &machines_[found->second];
+  if (const auto address = ParseIpAddress(normal_host == "localhost" ? "127.0.0.1" : normal_host))
+    for (auto& [network, owner] : by_network_)
+      if (network.Contains(*address)) return &machines_[owner];
+  return nullptr;
+}
+
+void DeclareMachines(MachineList machines, std::string_view own_host) {
+  ProcessMachines().With([&](MachineIndex& index) { index = MachineIndex(std::move(machines), own_host); });
+}
+
+MachineList DeclaredMachines() {
+  return ProcessMachines().With([](const MachineIndex& index) { return index.machines(); });
+}
+
+std::set<std::string> AmbiguousAddresses(const std::vector<MachineList>& lists) {
+  std::map<std::string, std::set<std::string>> addresses_by_name;
+  for (const MachineList& list : lists)
+    for (const DeclaredMachine& machine : list)
+      addresses_by_name[machine.name].insert(machine.addresses.begin(), machine.addresses.end());
+  // Two lists may have different names for one machine. Only the names within one list are known to differ.
+  std::set<std::string> ambiguous;
+  for (const MachineList& list : lists) {
+    std::set<std::string> taken;
+    for (const DeclaredMachine& machine : list)
+      for (const std::string& address : addresses_by_name[machine.name])
+        if (!taken.insert(address).second) ambiguous.insert(address);
+  }
+  return ambiguous;
 }
 
 std::optional<DeclaredMachine> FindMachine(std::string_view host) {
-  const auto machine = MachineAt(NormalHost(host));
-  return machine ? std::optional(*machine) : std::nullopt;
+  return ProcessMachines().With([&](const MachineIndex& index) {
+    const DeclaredMachine* machine = index.Find(host);
+    return machine != nullptr ? std::optional(*machine) : std::nullopt;
+  });
 }
 
 std::string MachineOf(std::string_view host) {
-  const std::string normal_host = NormalHost(host);
-  const auto machine = MachineAt(normal_host);
-  return machine ? machine->name : normal_host;
+  return ProcessMachines().With([&](const MachineIndex& index) {
+    const DeclaredMachine* machine = index.Find(host);
+    return machine != nullptr ? machine->name : NormalHost(host);
+  });
 }
 
 std::string HostName() {

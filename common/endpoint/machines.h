@@ -1,8 +1,12 @@
 #pragma once
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "common/endpoint/cidr.h"
 
 // Which addresses belong to one machine. The key `machines` is the same in every exporter and describes the world
 // rather than a service, so the process has one list. All functions are thread-safe.
@@ -10,11 +14,34 @@
 struct DeclaredMachine {
   std::string name;
   std::string site = {};                    // Empty if it is not given.
-  std::vector<std::string> addresses = {};  // Its IP addresses and further host names.
+  std::vector<std::string> addresses = {};  // Its IP addresses, networks and further host names.
+};
+using MachineList = std::vector<DeclaredMachine>;
+
+// Finds the machines of one list. The machine that is named like `own_host` also has the address "localhost", and
+// keeps the addresses that others have too: a container's name leads to the local container.
+class MachineIndex {
+ public:
+  explicit MachineIndex(MachineList machines = {}, std::string_view own_host = "");
+
+  // Returns the machine with this name or address, or else with the smallest network around it, or null.
+  const DeclaredMachine* Find(std::string_view host) const;
+  const DeclaredMachine* own() const { return own_ ? &machines_[*own_] : nullptr; }
+  const MachineList& machines() const { return machines_; }  // Spelled as by NormalHost().
+
+ private:
+  MachineList machines_;
+  std::optional<std::size_t> own_;
+  std::map<std::string, std::size_t> by_host_;
+  std::vector<std::pair<Cidr, std::size_t>> by_network_;  // The smallest comes first.
 };
 
-// Replaces the list. The machine that is named like `own_host` also has the address "localhost".
-void DeclareMachines(std::vector<DeclaredMachine> machines, std::string_view own_host = "");
+// Replaces the list of this process.
+void DeclareMachines(MachineList machines, std::string_view own_host = "");
+MachineList DeclaredMachines();
+
+// Returns the addresses that identify no machine across exporters, because their lists give them to different ones.
+std::set<std::string> AmbiguousAddresses(const std::vector<MachineList>& lists);
 
 // Returns the machine that has this name or address.
 std::optional<DeclaredMachine> FindMachine(std::string_view host);

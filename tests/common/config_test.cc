@@ -417,4 +417,26 @@ TEST(Config, ASizeHasBounds) {
             "c.yml:1:7: size: not a size: 'big' (like 1073741824, 512MB, 2GiB)");
 }
 
+TEST(Config, AnOptionalVariableWithoutValueDropsItsListItemOrKey) {
+  setenv("CONFIG_TEST_SET", "b", 1);
+  setenv("CONFIG_TEST_EMPTY", "", 1);
+  const Loaded loaded = LoadText(R"(
+x-absent: &absent {name: "${?CONFIG_TEST_UNSET}"}
+name: ${?CONFIG_TEST_UNSET}
+hosts: [a, "${?CONFIG_TEST_SET}", "${?CONFIG_TEST_EMPTY}:80", "${CONFIG_TEST_UNSET}:${?CONFIG_TEST_UNSET}", $$a]
+members:
+  - {port: "${CONFIG_TEST_UNSET}", name: "${?CONFIG_TEST_UNSET}"}
+  - {name: a, tls: {ca_file: "${?CONFIG_TEST_EMPTY}"}}
+  - *absent
+  - {<<: *absent, port: 1}
+  - {<<: *absent, name: kept}
+)");
+  EXPECT_EQ(loaded.status.message(), "");
+  EXPECT_EQ(loaded.name, "none");
+  EXPECT_EQ(loaded.hosts, (std::vector<std::string>{"a", "b", "$a"}));
+  EXPECT_EQ(loaded.member_names, std::vector<std::string>{"kept"});
+  EXPECT_EQ(ErrorOf("name: ${CONFIG_TEST_UNSET}\nmembers: [{name: '${?CONFIG_TEST_UNSET}'}]"),
+            "c.yml:1:7: environment variable CONFIG_TEST_UNSET is not set");
+}
+
 }  // namespace config_test

@@ -6,6 +6,7 @@
 #include "common/app/configuration.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
+#include "tests/support/files.h"
 
 namespace machines_test {
 
@@ -94,6 +95,43 @@ TEST_F(MachinesKey, ReportsCarryRolesSuccessorsAssumptionsAndAddresses) {
   EXPECT_TRUE(Find(forecasts, "pg1").healthy.IsYes());
   EXPECT_TRUE(Find(forecasts, "pg2").healthy.IsUnknown());
   EXPECT_EQ(Find(forecasts, "pg2").active_part, "");
+}
+
+TEST_F(MachinesKey, TheSmallestNetworkDecides) {
+  ASSERT_TRUE(Load("machines: [{name: a, addresses: [172.16.0.0/12, 172.18.0.9]},"
+                   " {name: b, addresses: [172.18.0.0/16, 'fd00::/64']}]")
+                  .ok());
+  EXPECT_EQ(MachineOf("172.17.0.2"), "a");
+  EXPECT_EQ(MachineOf("172.18.0.2"), "b");
+  EXPECT_EQ(MachineOf("172.18.0.9"), "a");
+  EXPECT_EQ(MachineOf("[fd00::2]"), "b");
+  EXPECT_EQ(MachineOf("10.0.0.1"), "10.0.0.1");
+  EXPECT_THAT(Load("machines: [{name: a, addresses: 10.0.0.0/33}]").ToString(), HasSubstr("not an address, a network"));
+}
+
+TEST_F(MachinesKey, AnAddressOfSeveralMachinesMeansTheExportersOwn) {
+  const std::string containers = ", addresses: [redis, 172.18.0.0/16]}";
+  ASSERT_TRUE(Load("machines: [{name: other" + containers + ", {name: " + HostName() + containers + "]").ok());
+  EXPECT_EQ(MachineOf("redis"), NormalHost(HostName()));
+  EXPECT_EQ(MachineOf("172.18.0.2"), NormalHost(HostName()));
+  EXPECT_THAT(AmbiguousAddresses({DeclaredMachines()}), ElementsAre("172.18.0.0/16", "redis"));
+  EXPECT_THAT(AmbiguousAddresses({{{"db1", "", {"10.0.0.1"}}}, {{"cache1", "", {"10.0.0.1"}}}}), ElementsAre());
+}
+
+TEST_F(MachinesKey, AnIncludedFileHoldsMachinesAndPeers) {
+  const TemporaryDirectory folder;
+  WriteText(folder / "c.yml", "include: shared.yml");
+  Fields config = Fields::FromFile(folder / "c.yml");
+  const std::string shared = folder / "shared.yml";
+  WriteText(shared, std::string(kMachines) + "\npeers: {urls: ['db1:10061']}");
+  SharedKeys keys = ReadSharedKeys(config);
+  EXPECT_EQ(keys.machines.at(0).site, "north");
+  EXPECT_THAT(keys.peers.Strings("urls"), ElementsAre("db1:10061"));
+  EXPECT_EQ(config.Finish().message(), "");
+  EXPECT_THAT(Load("machines: []\ninclude: " + shared).ToString(), HasSubstr("c.yml:1:11: machines: is also given"));
+  EXPECT_THAT(Load("include: absent.yml").ToString(), HasSubstr("c.yml:1:10: include: 'absent.yml'"));
+  WriteText(shared, "include: shared.yml");
+  EXPECT_THAT(Load("include: " + shared).ToString(), HasSubstr("shared.yml:1:1: unknown key 'include'"));
 }
 
 }  // namespace machines_test
