@@ -25,6 +25,7 @@ std::string NormalHost(std::string_view host) {
 MachineIndex::MachineIndex(MachineList machines, std::string_view own_host) : machines_(std::move(machines)) {
   for (std::size_t i = 0; i < machines_.size(); ++i) {
     DeclaredMachine& machine = machines_[i];
+    if (machine.written_name.empty()) machine.written_name = machine.name;
     machine.name = NormalHost(machine.name);
     for (std::string& address : machine.addresses) address = NormalHost(address);
     by_host_.emplace(machine.name, i);
@@ -75,6 +76,16 @@ std::set<std::string> AmbiguousAddresses(const std::vector<MachineList>& lists) 
         if (!taken.insert(address).second) ambiguous.insert(address);
   }
   return ambiguous;
+}
+
+MachineIndex CombineMachines(const std::vector<MachineList>& lists) {
+  const std::set<std::string> ambiguous = AmbiguousAddresses(lists);
+  MachineList all;
+  for (const MachineList& list : lists) all.insert(all.end(), list.begin(), list.end());
+  for (DeclaredMachine& machine : all)
+    std::erase_if(machine.addresses,
+                  [&](auto& address) { return ambiguous.contains(address) || address == "localhost"; });
+  return MachineIndex(std::move(all));
 }
 
 std::optional<DeclaredMachine> FindMachine(std::string_view host) {

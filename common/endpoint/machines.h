@@ -15,6 +15,7 @@ struct DeclaredMachine {
   std::string name;
   std::string site = {};                    // Empty if it is not given.
   std::vector<std::string> addresses = {};  // Its IP addresses, networks and further host names.
+  std::string written_name = {};            // For people. MachineIndex keeps it here when it normalises the name.
 };
 using MachineList = std::vector<DeclaredMachine>;
 
@@ -42,6 +43,9 @@ MachineList DeclaredMachines();
 
 // Returns the addresses that identify no machine across exporters, because their lists give them to different ones.
 std::set<std::string> AmbiguousAddresses(const std::vector<MachineList>& lists);
+
+// Combines the lists of several exporters, without the ambiguous addresses.
+MachineIndex CombineMachines(const std::vector<MachineList>& lists);
 
 // Returns the machine that has this name or address.
 std::optional<DeclaredMachine> FindMachine(std::string_view host);
