@@ -60,6 +60,11 @@ void Checklist::Assume(std::string sentence) {
   if (std::ranges::count(assumptions_, sentence) == 0) assumptions_.push_back(std::move(sentence));
 }
 
+void Checklist::AssumeInGeneral(std::string sentence) {
+  if (std::ranges::count(general_assumptions_, sentence) == 0) general_assumptions_.push_back(sentence);
+  Assume(std::move(sentence));
+}
+
 void Checklist::ExpectSuccessor(std::string name) {
   if (std::ranges::count(successors_, name) == 0) successors_.push_back(std::move(name));
 }
@@ -114,8 +119,10 @@ Forecast Checklist::Conclude(Forecast forecast, const ForecastBasis& basis) && {
   }
   forecast.preconditions = std::move(entries_);
   if (forecast.after == After::kTakesOver)
-    Assume("The files on the servers and the links between them allow the failover: the exporter cannot see them.");
+    AssumeInGeneral(
+        "The files on the servers and the links between them allow the failover: the exporter cannot see them.");
   forecast.assumptions = std::move(assumptions_);
+  forecast.general_assumptions = std::move(general_assumptions_);
   for (const std::string& name : successors_) {
     const auto last = basis.took_over_unix_seconds.find(name);
     auto& successor = forecast.successors.emplace_back();

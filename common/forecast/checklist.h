@@ -49,6 +49,8 @@ class Checklist {
   // Something that the outcome depends on and that the exporter cannot check, or was not configured to check. It does
   // not change the outcome, and every answer prints it: "Clients find the new leader: no route is configured."
   void Assume(std::string sentence);
+  // The same for a sentence that says nothing about this set-up in particular. A short answer only counts it.
+  void AssumeInGeneral(std::string sentence);
 
   // No role changes. Clients may still have to wait for `stall_seconds`, for example for a new synchronous standby.
   void ExpectNoFailover(std::string summary, double stall_seconds = 0);
@@ -79,5 +81,6 @@ class Checklist {
   std::optional<double> timeouts_seconds_;
   std::optional<double> lost_seconds_;
   std::vector<std::string> assumptions_;
+  std::vector<std::string> general_assumptions_;
   std::vector<std::string> successors_;
 };

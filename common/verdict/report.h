@@ -104,6 +104,7 @@ struct Forecast {
   std::string site = {};         // For a part or machine: where it is, if known.
   std::string role = {};         // For a part, like `healthy`: see ServicePart.
   Tri healthy = {};
+  std::vector<std::string> general_assumptions = {};  // Those of `assumptions` that every such set-up has.
 };
 
 struct Report {

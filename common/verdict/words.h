@@ -37,3 +37,8 @@ inline std::string ScopeInWords(const std::string& service, const std::string& s
   if (scope == "all" && service == "site") return "Users";
   return scope;
 }
+
+// The name of a part in a forecast, for people: "backup location copy" for "place copy".
+inline std::string PartInWords(const std::string& part) {
+  return part.starts_with("place ") ? "backup location " + part.substr(part.find(' ') + 1) : part;
+}
