@@ -31,7 +31,7 @@ struct PatroniConfig {
   bool synchronous_strict = false;  // writes wait for a synchronous standby, also where none is left
   bool failsafe = false;           // the leader goes on without its store, as long as it reaches all members
   bool read_only = false;          // default_transaction_read_only, of all members
-  std::vector<std::string> unmodelled = {};  // The settings whose effect on a failover the exporter does not know.
+  bool has_pre_promote = false;              // A script may delay or prevent a promotion.
   double race_backoff_seconds = 0;           // primary_race_backoff
 };
 struct PatroniLook {

@@ -1,12 +1,10 @@
 #include "exporters/postgres-ha/eyes/patroni_config.h"
 
-#include <algorithm>
 #include <cmath>
 #include <string>
 
 #include "common/json.h"
 #include "common/text/strings.h"
-#include "common/utf8.h"
 #include "exporters/postgres-ha/answer.h"
 
 namespace {
@@ -35,28 +33,6 @@ absl::StatusOr<Json> ParseObject(const char* path, std::string_view body) {
     return absl::DataLossError(path + (": " + std::string(json.status().message())));
   if (!json->view().IsObject()) return absl::DataLossError(path + std::string(": not an object"));
   return json;
-}
-
-// The keys of Patroni's dynamic configuration that the forecast models, or that cannot delay or prevent a failover.
-// synchronous_node_count and maximum_lag_on_syncnode act through synchronous_standby_names, which is read by SQL.
-// check_timeline is always assumed. The start and stop timeouts apply only while the leader's Patroni is running.
-constexpr std::string_view kUnderstood[] = {
-    "ttl", "loop_wait", "retry_timeout", "maximum_lag_on_failover", "synchronous_mode", "synchronous_mode_strict",
-    "synchronous_node_count", "maximum_lag_on_syncnode", "failsafe_mode", "check_timeline", "standby_cluster", "pause",
-    "primary_start_timeout", "primary_stop_timeout", "master_start_timeout", "master_stop_timeout",
-    "max_timelines_history", "member_slots_ttl", "slots", "ignore_slots", "log", "postgresql",
-    "primary_race_backoff",
-    // These belong under bootstrap. Many published files have them here, where Patroni ignores them.
-    "initdb", "pg_hba", "pg_ident", "users", "post_init", "post_bootstrap", "method"};
-
-std::vector<std::string> UnmodelledSettings(JsonView root) {
-  constexpr std::size_t kMaxSettings = 3, kMaxKeyBytes = 40;  // They end up in a sentence.
-  std::vector<std::string> names;
-  if (Given(root["postgresql"]["pre_promote"])) names.emplace_back("pre_promote");
-  for (auto& [key, value] : root.Members())
-    if (Given(value) && std::count(std::begin(kUnderstood), std::end(kUnderstood), key) == 0 && names.size() < kMaxSettings)
-      names.push_back(Abbreviate(key, kMaxKeyBytes));
-  return names;
 }
 
 }  // namespace
@@ -92,7 +68,7 @@ absl::StatusOr<PatroniConfig> ParsePatroniConfig(std::string_view body) {
   config.read_only =
       PatroniSwitch(root["postgresql"]["parameters"]["default_transaction_read_only"]).value_or(false);
   config.race_backoff_seconds = NumberOf(root["primary_race_backoff"], 0).value_or(0);
-  config.unmodelled = UnmodelledSettings(root);
+  config.has_pre_promote = Given(root["postgresql"]["pre_promote"]);
   return config;
 }
 

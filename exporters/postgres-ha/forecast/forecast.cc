@@ -243,19 +243,19 @@ void CheckCandidatesAreAlike(const Scenario& s, const MemberList& candidates, Ch
   }
 }
 
-// A failover that was measured here has already shown the effect of settings that the exporter does not know.
+// A failover that was measured here has already shown the effect of a pre_promote script.
 void CheckPatroniSettings(const Scenario& s, Checklist& list) {
   constexpr std::string_view kName = "patroni_settings";
   if (s.config == nullptr) return;  // CheckPatroniState() reports that.
   const auto& failovers = s.cluster.postgres.failovers();
   const bool measured = std::any_of(failovers.begin(), failovers.end(),
                                     [](auto& change) { return change.kind == "failover" && change.outage_seconds; });
-  if (s.config->unmodelled.empty())
-    list.Met(kName, "The effect of each setting of Patroni is known.", kFromConfiguration);
+  if (!s.config->has_pre_promote)
+    list.Met(kName, "Patroni's configuration has no pre_promote script.", kFromConfiguration);
   else if (measured)
     list.Met(kName, "A failover of this cluster has been measured.", kFromConfiguration);
   else
-    list.Unknown(kName, "The effect of Patroni's " + Joined(s.config->unmodelled) + " is unknown.",
+    list.Unknown(kName, "The effect of Patroni's pre_promote script is unknown.",
                  "Measure a failover with sentinelctl drill.");
 }
 

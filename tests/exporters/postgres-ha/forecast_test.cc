@@ -779,10 +779,10 @@ TEST(PostgresForecast, SettingThatOneServerOmitsHasItsDefault) {
   EXPECT_THAT(c.Without("pg1").why, HasSubstr("ssl is on on pg1 and off on pg2"));
 }
 
-TEST(PostgresForecast, UnknownSettingsOfPatroniMakeAFailoverUnknown) {
+TEST(PostgresForecast, UnknownKeysOfPatroniAreIgnoredButAScriptIsNot) {
   for (auto [json, impact] : {std::pair{R"({"ttl":30,"slots":{},"primary_start_timeout":10})", "takes_over"},
                               {R"({"initdb":["data-checksums"],"pg_hba":["host all all all md5"]})", "takes_over"},
-                              {R"({"future_setting":20})", "unknown"},
+                              {R"({"pg_cluster":"shop","pg_version":18})", "takes_over"},
                               {R"({"postgresql":{"pre_promote":"/bin/fence"}})", "unknown"}}) {
     Cluster c;
     c.patroni.config = *ParsePatroniConfig(json);
