@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/forecast/failure_scenario.h"
 #include "exporters/postgres-ha/forecast/forecast.h"
@@ -151,6 +152,22 @@ MemberList EligibleMembers(const Scenario& s) {
   return candidates;
 }
 
+// Names each remaining standby of the leader's own cluster with its obstacle.
+std::string WhyNoCandidate(const Scenario& s) {
+  std::vector<std::string> obstacles;
+  bool has_remote_standby = false;
+  for (auto& m : s.cluster.members) {
+    const Cause* why_not = s.Survives(m) && m.prospect ? m.prospect->why_not : nullptr;
+    if (why_not == &cause::kOtherSite)
+      has_remote_standby = true;
+    else if (why_not != nullptr)
+      obstacles.push_back(m.label + " is not eligible: " + std::string(why_not->is) + ".");
+  }
+  if (!obstacles.empty()) return Join(obstacles, " ");
+  if (has_remote_standby) return "There is no automatic failover to another site.";
+  return "There is no automatic failover from " + s.cluster.leader()->label + ".";
+}
+
 // Adds the precondition that a member is promoted, and returns whether it is met.
 bool CheckCandidate(const Scenario& s, const MemberList& candidates, Checklist& list) {
   constexpr std::string_view kName = "candidate";
@@ -171,7 +188,7 @@ bool CheckCandidate(const Scenario& s, const MemberList& candidates, Checklist& 
   }
   const std::string reason = s.site.paused() ? "Patroni is paused."
                              : !has_quorum   ? "Too few quorum standbys remain for an automatic failover."
-                                             : "There is no automatic failover from " + leader.label + ".";
+                                             : WhyNoCandidate(s);
   const StoreLoss manual = ManualFailover(s, false, list);
   list.Failed(kName, reason + manual.consequence, leader.poll.last.end, manual.after);
   return false;

@@ -144,7 +144,21 @@ TEST(PostgresForecast, HealthyClusterSurvivesEachMachine) {
   EXPECT_EQ(leader.seconds, 50);
   EXPECT_EQ(leader.lost_seconds, 0);
   EXPECT_EQ(leader.within_objectives, true);
-  EXPECT_EQ(c.Without("on-premise").why, "There is no automatic failover from pg1. An operator must promote pgc1.");
+  EXPECT_EQ(c.Without("on-premise").why,
+            "There is no automatic failover to another site. An operator must promote pgc1.");
+}
+
+TEST(PostgresForecast, RefusalNamesTheObstacleOfEachStandby) {
+  Cluster c;
+  c.entry(2).nofailover = true;
+  c.patroni.config->synchronous_mode = true;
+  EXPECT_THAT(
+      c.Without("pg1").why,
+      HasSubstr(
+          "pg2 is not eligible: it has the tag nofailover. pg3 is not eligible: it is not a synchronous standby."));
+  c.patroni.config->synchronous_mode = false;
+  c.sql["pg1"].position = 9'000'000;
+  EXPECT_THAT(c.Without("pg1").why, HasSubstr("pg3 is not eligible: it is too far behind."));
 }
 
 TEST(PostgresForecast, PartsOnOneMachineFailTogether) {
