@@ -54,10 +54,12 @@ ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_le
   const Member& member = members.at(id);
   const std::string& reported = member.server.system_identifier;
   const Claim claim = ClaimOf(reported, members, options);
-  const std::string confirmed = Confirmed();
+  const std::pair saved(Confirmed(), has_led_);
   Change change = Change::kNone;
   if (reported != identifier_) {
-    const bool belongs = was_leader || members_.contains(id) || lists.IsLeader(id, member, now).IsYes();
+    // A standby that was initialised anew must not pass for an upgrade when the leader fails later.
+    const bool was_member = members_.contains(id) && (!unrelated_.contains(id) || claim.source >= Source::kStandby);
+    const bool belongs = (was_leader && has_led_) || was_member || lists.IsLeader(id, member, now).IsYes();
     const bool has_primary = AnyHas(members, identifier_, [](const Member& m) { return m.Writable(); });
     const bool on_leader_site = leader_site_.empty() || id.site == leader_site_;
     // The members were replaced, by a reload or while the exporter was stopped.
@@ -71,20 +73,27 @@ ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_le
       identifier_ = reported;
       claim_ = claim;
       leader_site_.clear();
+      has_led_ = false;
       members_.clear();
     }
   }
   if (reported == identifier_) {
     claim_ = std::max(claim_, claim);
+    has_led_ = has_led_ || member.Writable();
     for (auto& [other, m] : members) {
-      if (m.server.system_identifier != identifier_) continue;
+      if (m.server.system_identifier != identifier_) {
+        if (member.Writable() && m.Writable()) unrelated_.insert(other);
+        continue;
+      }
       members_.insert(other);
+      unrelated_.erase(other);
       if (m.Writable()) leader_site_ = other.site;
     }
   }
   std::erase_if(members_, [&](const MemberId& known) { return !members.contains(known); });
+  std::erase_if(unrelated_, [&](const MemberId& known) { return !members_.contains(known); });
   contested_ = IsContested(members, options);
-  if (Confirmed() != confirmed) ++revision_;
+  if (std::pair(Confirmed(), has_led_) != saved) ++revision_;
   return change;
 }
 
@@ -92,8 +101,9 @@ std::string ClusterIdentity::Confirmed() const {
   return !contested_ && claim_.source >= Source::kStandby ? identifier_ : "";
 }
 
-void ClusterIdentity::Restore(std::string identifier) {
+void ClusterIdentity::Restore(std::string identifier, bool has_led) {
   if (identifier.empty()) return;
   identifier_ = std::move(identifier);
   claim_ = {Source::kStandby, 0};
+  has_led_ = has_led;
 }

@@ -31,8 +31,10 @@ class ClusterIdentity {
   // The identifier for the state file, so that a restart during an outage cannot make a foreign server the leader. It
   // is empty unless Patroni or a standby has confirmed it.
   std::string Confirmed() const;
-  void Restore(std::string identifier);
-  int revision() const { return revision_; }  // Grows when Confirmed() changes.
+  // Whether the last known leader had this identifier. Otherwise it was a guess, which better evidence has replaced.
+  bool has_led() const { return has_led_; }
+  void Restore(std::string identifier, bool has_led);
+  int revision() const { return revision_; }  // Grows when Confirmed() or has_led() changes.
 
  private:
   enum class Source { kNone, kLonePrimary, kStandby, kPatroni };
@@ -47,8 +49,10 @@ class ClusterIdentity {
   std::string identifier_;
   Claim claim_;
   bool contested_ = false;
-  std::string before_upgrade_;  // Members that are not upgraded yet still have this identifier.
-  std::string leader_site_;     // The site on which the identifier was last writable.
-  std::set<MemberId> members_;  // The members that have had the identifier of the data set at any time.
+  bool has_led_ = false;
+  std::string before_upgrade_;    // Members that are not upgraded yet still have this identifier.
+  std::string leader_site_;       // The site on which the identifier was last writable.
+  std::set<MemberId> members_;    // The members that have had the identifier of the data set at any time.
+  std::set<MemberId> unrelated_;  // Those that were primaries of another cluster while the leader was up.
   int revision_ = 0;
 };

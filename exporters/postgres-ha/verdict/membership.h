@@ -46,7 +46,7 @@ class Membership {
   // The URLs that are polled for one of etcd.endpoints.
   std::vector<std::string> EtcdUrls(const std::string& configured_url) const;
   // The system identifier and the names of several servers survive a restart.
-  void Restore(std::string system_identifier, JsonView names);
+  void Restore(std::string system_identifier, bool has_led, JsonView names);
 
   // One Patroni cluster may span several sites, and then each of its members lists all others. Returns the part of
   // the response for each of these sites.

@@ -23,8 +23,8 @@ std::vector<HostPort> Membership::ConfiguredNames() const {
   return names;
 }
 
-void Membership::Restore(std::string system_identifier, JsonView names) {
-  identity_.Restore(std::move(system_identifier));
+void Membership::Restore(std::string system_identifier, bool has_led, JsonView names) {
+  identity_.Restore(std::move(system_identifier), has_led);
   names_.Restore(names);
   names_.KeepOnly(ConfiguredNames());
 }

@@ -223,11 +223,12 @@ int DataSet::DetailsRevision() const {
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
   return {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)},
-          {"names_of_several", members_.names().Save()}};
+          {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
-  members_.Restore(std::string(file["system_identifier"].String().value_or("")), file["names_of_several"]);
+  members_.Restore(std::string(file["system_identifier"].String().value_or("")),
+                   file["identifier_has_led"].Bool().value_or(true), file["names_of_several"]);
   discovered_.Restore(file["discovered"], options().forget_after, now);
 }
 

@@ -80,6 +80,33 @@ TEST(Identity, WitnessNeverHidesAnOutageInAnyOrderOfResponses) {
   } while (std::next_permutation(servers.begin(), servers.end()));
 }
 
+TEST(Identity, EmptyServerThatRespondsBeforeAStalledLeaderIsForeign) {
+  std::vector<Server> servers = WithWitness();
+  do {
+    SCOPED_TRACE(servers[0].name + " " + servers[1].name);
+    Cluster c{servers};
+    c["pg1"] = Failed(Answer::kTimeout);
+    c.Run(3);
+    c["pg1"] = Primary(*c["pg2"].position);
+    c.Run(2);
+    EXPECT_EQ(c.Snapshot().state.holder, "pg1");
+    EXPECT_THAT(c.set.postgres().failovers(), IsEmpty());
+    c["pg1"] = Failed(Answer::kRefused);
+    c.Run(2);
+    EXPECT_EQ(c.Snapshot().state.up, false);
+  } while (std::next_permutation(servers.begin(), servers.end()));
+}
+
+TEST(Identity, StandbyThatWasInitialisedAnewHidesNoLaterOutage) {
+  Cluster c{{{"pg1", Primary(1000)}, {"pg2", Standby(1000)}}};
+  c.Run(2);
+  c["pg2"] = Of("8000", Primary(5));
+  c.Run(2);
+  c["pg1"] = Failed(Answer::kRefused);
+  c.Run(2);
+  EXPECT_EQ(c.Snapshot().state.up, false);
+}
+
 TEST(Identity, SurvivesARestartDuringAnOutage) {
   Cluster before{WithWitness()};
   before.Run(2);
