@@ -944,6 +944,22 @@ groups:
               )
             ) == 1
           )
+          unless (
+            group by (namespace, env, environment, team, pg_cluster, target_site) (
+              label_replace(
+                label_replace(
+                  ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
+                  and time() - timestamp(ha_cause_info) < 90,
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "target_site", "$1", "who", "site (.+)"
+              )
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+              )
+          )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname="SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
@@ -1402,6 +1418,58 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # One exporter is enough, because lag and loss are known only to an exporter that polls both sites.
+      - alert: PostgresSiteNotMonitored
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_replace(
+              label_replace(
+                ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
+                and time() - timestamp(ha_cause_info) < 90,
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "target_site", "$1", "who", "site (.+)"
+            )
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+          )
+        for: 3m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}{{ range printf
+            "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'site_not_monitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
+            exporters of all sites can reach. The status page says what to do.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteNotMonitored.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

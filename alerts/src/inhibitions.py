@@ -54,6 +54,7 @@ INHIBITIONS = [
     Inhibition('alertname="PostgresClientsBlocked"',
                'alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit"', ("pg_cluster",)),
     Inhibition('alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"', 'alertname="BackupWalOld"'),
+    Inhibition('alertname="PostgresSiteNotMonitored"', 'alertname="PostgresLagUnknown"', ("pg_cluster",)),
     Inhibition('alertname="PostgresDataLost"', 'alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"', ("pg_cluster",),
                "The failed leader is now a missing standby, and may hold the lost writes."),
     Inhibition('alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"',

@@ -398,6 +398,12 @@ RULES: list[Rule] = [
               max by (pg_cluster, target_site, member) (postgres_ha_member_foreign) == 1
             )
             or 0 * max by (pg_cluster, target_site) (postgres_ha_expected_members)"""),
+    define(
+        "postgres:unmonitored_sites",
+        expr="""
+            group by (pg_cluster, target_site) (label_replace(label_replace(
+              fresh(ha_cause_info{service="postgres",cause="site_not_monitored"}),
+              "pg_cluster", "$1", "scope", "(.+)"), "target_site", "$1", "who", "site (.+)"))"""),
     record(
         "postgres:sites_without_standby",
         why="""
@@ -469,7 +475,11 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
-        expr="postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1",
+        expr="""
+            postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
+            unless on (pg_cluster, target_site) (
+              postgres:unmonitored_sites unless on (pg_cluster, target_site) postgres:member_up:fresh
+            )""",
         summary="""
             {{ $labels.pg_cluster }}: no member""" + ON_SITE + """ follows the leader, {{ $value }}
             expected""",
@@ -832,6 +842,18 @@ RULES: list[Rule] = [
             The exporter runs, but it cannot reach the members, gets no response, or is rejected at login (denied:
             usually its password has changed). The database may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope"),
+
+    alert(
+        "PostgresSiteNotMonitored", P1, for_="3m", site=TARGET_SITE,
+        why="One exporter is enough, because lag and loss are known only to an exporter that polls both sites.",
+        expr="postgres:unmonitored_sites",
+        summary="{{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}"
+        + cluster_causes("site_not_monitored"),
+        description="""
+            Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
+            exporters of all sites can reach. The status page says what to do.""",
+        dashboard=HEALTH, of="pg_cluster",
+        covered_by=NO_LEADER | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     *no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 

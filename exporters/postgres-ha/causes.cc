@@ -106,6 +106,18 @@ const Cause kAmbiguousIdentity{
     "Remove the servers of other clusters from members, or restore access to Patroni or to a standby.",
     "PostgresNobodyLooking"};
 
+constexpr char kNotMonitored[] = "PostgresSiteNotMonitored";
+const Cause kSharedAddresses{"site_not_monitored", "its Patroni announces the same addresses as that of another site",
+                             "Give each server a postgresql.connect_address and a restapi.connect_address that both "
+                             "sites can reach, or list this site's servers in members under their names in Patroni.",
+                             kNotMonitored};
+const Cause kSiteWithoutMember{"site_not_monitored", "has no member of its own",
+                               "Give each server an address that no other site uses. If one Patroni cluster spans the "
+                               "sites, set the tag site of its members.",
+                               kNotMonitored};
+const Cause kSiteUndiscovered{"site_not_monitored", "its Patroni has not responded, so its members are unknown",
+                              "Check that site, the link to it, and the key patroni.", kNotMonitored};
+
 constexpr char kCandidate[] = "PostgresNoFailoverCandidate";
 const Cause kOtherSite{"other_site", "it is on another site, so it can only be promoted manually", "", kCandidate};
 const Cause kUnlisted{"unlisted", "Patroni does not list it, so it can only be promoted manually", "", kCandidate};

@@ -34,6 +34,9 @@ extern const Cause kManagerCanPromote, kManagerOverdue;
 // Members with another system identifier.
 extern const Cause kForeign, kAmbiguousIdentity;
 
+// Why the servers of a configured site are not polled.
+extern const Cause kSharedAddresses, kSiteWithoutMember, kSiteUndiscovered;
+
 // Why a particular member would not be promoted.
 extern const Cause kOtherSite, kUnlisted, kNoReplica, kNotRunning, kNoFailoverTag, kNoWatchdog, kPatroniSilent,
     kNoResponse, kNoStandby, kLowerLimits, kNotSynchronous, kTooFarBehind;

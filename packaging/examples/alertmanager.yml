@@ -101,6 +101,9 @@ inhibit_rules:
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"']
     target_matchers: ['alertname="BackupWalOld"']
     equal: ["namespace", "env", "environment", "team"]
+  - source_matchers: ['alertname="PostgresSiteNotMonitored"']
+    target_matchers: ['alertname="PostgresLagUnknown"']
+    equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # The failed leader is now a missing standby, and may hold the lost writes.
   - source_matchers: ['alertname="PostgresDataLost"']
     target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"']

@@ -362,6 +362,11 @@ PostgresRtoMissed:
   description: >-
     An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
     follow PostgresNoLeader or the alert on the route. This alert is for reporting.
+PostgresSiteNotMonitored:
+  dashboard: sentinel-component-health?var-scope={pg_cluster}
+  description: >-
+    Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the exporters
+    of all sites can reach. The status page says what to do.
 PostgresSiteWithoutStandby:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-

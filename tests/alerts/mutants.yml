@@ -280,6 +280,7 @@
 - {rule: PostgresDetailsHidden, name: every observer must read them,
    old: "unless on (pg_cluster, target_site, member) postgres_ha_connections",
    new: "unless on (pg_cluster, target_site, member) count by (pg_cluster, target_site, member) (postgres_ha_connections) > 1"}
+- {rule: PostgresSiteNotMonitored, name: no for, old: "for: 3m", new: "for: 0s"}
 - {rule: PostgresLagUnknown, name: also without a leader,
    old: "and on (pg_cluster) postgres:leader_up:fresh == 1", new: ""}
 - {rule: PostgresLagUnknown, name: also of primaries, old: ') == 1', new: ') >= 0'}

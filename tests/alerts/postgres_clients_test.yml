@@ -229,3 +229,25 @@ tests:
       - expr: count by (pg_cluster) (ALERTS{alertname="PostgresWriteRouteDown",alertstate="firing"})
         eval_time: 150s
         exp_samples: [{labels: '{pg_cluster="a"}', value: 1}]
+
+  - name: "PostgresSiteNotMonitored: a fires once for two observers after three minutes (boundary), in place of
+      PostgresSiteWithoutStandby; b missing is quiet; resolves"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_info{service="postgres",scope="a",who="site s",cause="site_not_monitored",is="has none",instance="x"}'
+        values: 1x20 stale
+      - series: 'ha_cause_info{service="postgres",scope="a",who="site s",cause="site_not_monitored",is="has none",instance="y"}'
+        values: 1x20 stale
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x40}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="s"}', values: 1x20 stale}
+    alert_rule_test:
+      - {eval_time: 165s, alertname: PostgresSiteNotMonitored}
+      - {eval_time: 3m, alertname: PostgresSiteWithoutStandby}
+      - eval_time: 3m
+        alertname: PostgresSiteNotMonitored
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, target_site: s, site: s, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "a: an exporter cannot poll the servers of site s; site s: has none"
+      - {eval_time: 9m, alertname: PostgresSiteNotMonitored}

@@ -188,6 +188,7 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
   Causes causes = OfPort(cluster, RouteKind::kReadWrite);
   Append(causes, OfBlockedClients(cluster));
   Append(causes, OfPort(cluster, RouteKind::kReadOnly));
+  Append(causes, OfUnmonitoredSites(cluster));
   for (auto& m : cluster.members)
     if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));

@@ -142,11 +142,18 @@ Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind) {
   return causes;
 }
 
+Causes OfUnmonitoredSites(const ClusterSnapshot& cluster) {
+  Causes causes;
+  for (auto& site : cluster.sites)
+    if (site.unmonitored != nullptr) causes.push_back({site.unmonitored, "site " + site.name});
+  return causes;
+}
+
 std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
   if (cluster.state.up == false) return OfOutage(cluster);
   if (cluster.state.split_brain) return OfSplitBrain(cluster);
   if (cluster.state.up == true) return OfDegradation(cluster);
-  Causes causes;
+  Causes causes = OfUnmonitoredSites(cluster);
   for (auto& m : cluster.members) {
     if (m.responds && m.Writable() && !cluster.identified) causes.push_back({&cause::kAmbiguousIdentity, m.label});
     if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});

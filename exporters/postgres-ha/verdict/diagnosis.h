@@ -15,6 +15,8 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster);
 enum class PollFailure { kAffectsClients, kRejectsExporter };
 Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind);
 
+Causes OfUnmonitoredSites(const ClusterSnapshot& cluster);
+
 // Lists what is wrong while writes work.
 Causes OfDegradation(const ClusterSnapshot& cluster);
 

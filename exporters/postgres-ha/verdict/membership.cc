@@ -33,6 +33,7 @@ std::vector<MemberId> Membership::Configure(DataSetOptions options) {
   configured_ = options_ = std::move(options);
   names_.KeepOnly(ConfiguredNames());
   lists_.KeepOnlySitesOf(options_);
+  announced_.KeepOnlySitesOf(options_);
   // A member that the operator took out of the configuration is not missing, unless Patroni knows it as well.
   auto removed = RemoveMembers(members_, [&](const MemberId& id, const Member& member) {
     const SiteOptions* site = options_.Site(id.site);
@@ -83,18 +84,36 @@ ClusterIdentity::Change Membership::ObserveSql(const MemberId& id, const SqlLook
   return change;
 }
 
-// A member belongs to the site in its tag `site`, else to the site whose configuration has its name, its address or the
-// address of its Patroni, else to the first site that lists it.
+std::vector<MemberId> Membership::ObserveAnnouncements(const std::string& polled_site, const PatroniLook& look) {
+  if (const SiteOptions* site = options_.Site(polled_site)) announced_.Observe(*site, look);
+  const std::set<std::string> known = std::exchange(ambiguous_sites_, {});
+  for (auto& site : options_.sites)
+    if (announced_.AreAmbiguous(site.name)) ambiguous_sites_.insert(site.name);
+  if (std::ranges::includes(known, ambiguous_sites_)) return {};
+
+  // The lists have been mixed up so far, so the discovery begins again at the configured URLs.
+  ++revision_;
+  lists_ = {};
+  auto removed = RemoveMembers(members_, [](const MemberId&, const Member& member) {
+    return !member.address.configured && member.address.server_name.empty();
+  });
+  for (auto& [id, member] : members_) member.patroni = {};
+  return removed;
+}
+
+// A member belongs to the site in its tag `site`, else to the site whose configuration has its address, the address of
+// its Patroni or its name, else to the first site that lists it. Equal names in two clusters mean nothing.
 std::string Membership::SiteOf(const PatroniMember& listed, const std::string& polled_site) const {
-  if (options_.sites.size() == 1) return polled_site;
+  if (options_.sites.size() == 1 || !ambiguous_sites_.empty()) return polled_site;
   if (options_.Site(listed.site)) return listed.site;
-  auto is_member = [&](const StaticMember& m) {
-    return m.name == listed.name || (m.host == listed.host && m.port == listed.port);
-  };
+  auto has_address = [&](const StaticMember& m) { return m.host == listed.host && m.port == listed.port; };
   auto is_own_patroni = [&](const std::string& url) { return HostPortOf(url) == HostPortOf(listed.api_url); };
   for (auto& site : options_.sites)
-    if (std::any_of(site.members.begin(), site.members.end(), is_member) ||
-        std::any_of(site.patroni.begin(), site.patroni.end(), is_own_patroni))
+    if (std::ranges::any_of(site.members, has_address) || std::ranges::any_of(site.patroni, is_own_patroni))
+      return site.name;
+  for (auto& site : options_.sites)
+    if (std::ranges::count(site.members, listed.name, &StaticMember::name) > 0 &&
+        !announced_.AreSeparateClusters(site.name, polled_site))
       return site.name;
   for (auto& site : options_.sites) {
     auto known = members_.find({site.name, listed.name});
@@ -104,10 +123,16 @@ std::string Membership::SiteOf(const PatroniMember& listed, const std::string& p
 }
 
 std::map<std::string, PatroniLook> Membership::SplitBySite(const std::string& polled_site, PatroniLook look) {
-  const std::vector<PatroniMember> listed = std::exchange(look.members, {});
+  std::vector<PatroniMember> listed = std::exchange(look.members, {});
+  if (HasAmbiguousAddresses(polled_site)) {
+    if (!IsFromConfiguredUrl(*options_.Site(polled_site), look)) return {};
+    for (auto& m : listed) m.host = m.api_url = "";
+  }
   look.list = ++last_list_;
   std::map<std::string, PatroniLook> by_site;
-  for (auto* site : SitesOfCluster(polled_site)) by_site.emplace(site->name, look);  // It may have no members left.
+  // A site of the same cluster may have no members left.
+  for (auto* site : SitesOfCluster(polled_site))
+    if (!announced_.AreSeparateClusters(site->name, polled_site)) by_site.emplace(site->name, look);
   for (auto& m : listed) by_site.try_emplace(SiteOf(m, polled_site), look).first->second.members.push_back(m);
   return by_site;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/verdict/discovered_servers.h"
+#include "exporters/postgres-ha/verdict/announced_addresses.h"
 #include "exporters/postgres-ha/verdict/cluster_identity.h"
 #include "exporters/postgres-ha/verdict/members.h"
 #include "exporters/postgres-ha/verdict/patroni_lists.h"
@@ -24,6 +25,9 @@ class Membership {
   // These add what the other parts have concluded from that poll. See WriteRecord::trouble and PollRecord::conclusive.
   void SetTrouble(const MemberId& id, const Cause* trouble) { members_.at(id).writes.trouble = trouble; }
   void SetConclusive(const MemberId& id, bool conclusive) { members_.at(id).poll.conclusive = conclusive; }
+  // Checks a response of Patroni for addresses that two sites share. Call it before SplitBySite(). Returns the members
+  // that it removes, because they were discovered under the wrong site.
+  std::vector<MemberId> ObserveAnnouncements(const std::string& polled_site, const PatroniLook& look);
   // Records a response of Patroni, as SplitBySite() divides it. Returns the members that have a new name or site.
   std::vector<Rename> ObservePatroni(const std::string& polled_site, const std::map<std::string, PatroniLook>& by_site,
                                      PollTime time);
@@ -60,6 +64,8 @@ class Membership {
   const ClusterIdentity& identity() const { return identity_; }
   int revision() const { return revision_; }  // Grows when the set of addresses to poll changes.
 
+  // The members of such a site have no address, unless one is configured. See AnnouncedAddresses.
+  bool HasAmbiguousAddresses(const std::string& site) const { return ambiguous_sites_.contains(site); }
   // The sites that share a Patroni cluster, and therefore a store, with `site`. The result includes `site`.
   std::vector<const SiteOptions*> SitesOfCluster(const std::string& site) const;
   // The configured Patroni URLs that still need polling. Once a member's own Patroni has responded, none do.
@@ -98,6 +104,8 @@ class Membership {
   ServerNames names_;
   Members members_;
   PatroniLists lists_;
+  AnnouncedAddresses announced_;
+  std::set<std::string> ambiguous_sites_;
   ClusterIdentity identity_;
   int last_list_ = 0;  // PatroniLook::list of the newest response.
   int revision_ = 0;

@@ -79,6 +79,17 @@ MemberSnapshot SnapshotOfMember(const SnapshotSources& from, const MemberId& id,
   return m;
 }
 
+const Cause* WhyUnmonitored(const SiteSnapshot& site, const ClusterSnapshot& cluster, const Membership& members) {
+  const auto any_member = [&](auto has_property) {
+    return std::ranges::any_of(cluster.members, [&](auto& m) { return m.id.site == site.name && has_property(m); });
+  };
+  const bool has_own_member = any_member([](auto& m) { return m.alias_of.empty(); });
+  const bool lacks_address = any_member([](auto& m) { return m.address.host.empty(); });
+  if (members.HasAmbiguousAddresses(site.name) && (lacks_address || !has_own_member)) return &cause::kSharedAddresses;
+  if (has_own_member || cluster.sites.size() == 1) return nullptr;
+  return site.reported.state || !site.members.empty() ? &cause::kSiteWithoutMember : &cause::kSiteUndiscovered;
+}
+
 void DisqualifyCandidates(ClusterSnapshot& cluster, const Cause& why) {
   for (auto& m : cluster.members)
     if (!WouldBePromoted(m).IsNo()) m.prospect = Prospect{false, &why};
@@ -101,6 +112,7 @@ ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& lea
     MemberSnapshot& m = cluster.members.emplace_back(SnapshotOfMember(from, id, now));
     m.prospect = ProspectOf(m, cluster, from, roles);
   }
+  for (auto& site : cluster.sites) site.unmonitored = WhyUnmonitored(site, cluster, from.members);
   if (!HasPromotionQuorum(cluster)) DisqualifyCandidates(cluster, cause::kNoPromotionQuorum);
   cluster.routes = from.routes.Status(now.at);
   cluster.haproxies = from.haproxy.Status(options, from.members.all(), roles, now.at);

@@ -59,6 +59,7 @@ struct SiteSnapshot : SiteOptions {
   PatroniSite reported;
   std::vector<std::string> cluster_sites;  // The sites of the same Patroni cluster, including this one.
   bool standby_cluster = false;
+  const Cause* unmonitored = nullptr;  // Why the exporter cannot poll the servers of this site.
   std::optional<int> failover_candidates;
   EtcdHealth own_etcd;                          // The members that this site's configuration names.
   EtcdHealth store;                             // The members that any of `cluster_sites` names.

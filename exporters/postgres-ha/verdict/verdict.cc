@@ -140,6 +140,7 @@ void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now
   const PollTime time{e.begin, e.end};
   if (look.alive) availability_.ObserveContact(e.begin);
   if (look.history) history_.ObserveHistory(*look.history, availability_.service());
+  for (auto& removed : members_.ObserveAnnouncements(e.member.site, look)) history_.Forget(removed);
   const auto by_site = members_.SplitBySite(e.member.site, look);
   for (auto& [site, part] : by_site) patroni_.Step(site == e.member.site ? e.member : MemberId{site, ""}, part, e.end);
   for (auto& [from, to] : members_.ObservePatroni(e.member.site, by_site, time)) history_.Rename(from, to);

@@ -36,6 +36,7 @@ const Finding kFindings[] = {
       "PostgresNobodyLooking",
       "PostgresPromoteByHand",
       "PostgresReplicationLag",
+      "PostgresSiteNotMonitored",
       "PostgresSplitBrain",
       "PostgresWraparoundApproaching",
       "PostgresWriteRouteDown",

@@ -100,6 +100,11 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=", value: "BackupWalOld"}
       equal: ["namespace", "env", "environment", "team"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "PostgresSiteNotMonitored"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "PostgresLagUnknown"}
+      equal: ["namespace", "env", "environment", "team", "pg_cluster"]
     # The failed leader is now a missing standby, and may hold the lost writes.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PostgresDataLost"}
