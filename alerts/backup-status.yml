@@ -297,7 +297,10 @@ groups:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
-            backup_place_state{exported_place!=""} or backup_place_state{exported_target_site!=""}
+            ha_look_interval_seconds{exported_service=~"backup"}
+            or ha_look_interval_seconds{service=~"backup",exported_scope!="",exported_service=""}
+            or backup_place_state{exported_place!=""}
+            or backup_place_state{exported_target_site!=""}
             or backup_place_state{exported_state!=""}
             or backup_retention_objective_seconds{exported_backup!=""}
             or backup_drill_age_objective_seconds{exported_drill!=""}
@@ -620,6 +623,73 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      - alert: BackupNeedsAttention
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope) (
+              ha_cause_level_info{alert="BackupNeedsAttention",exported_service=""}
+              and time() - timestamp(ha_cause_level_info) < 90
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                last_over_time(ha_cause_level_info{service=~"backup",level!="note",exported_service=""}[8m])
+                unless on (namespace, env, environment, team, scope, alert) (
+                  group by (namespace, env, environment, team, scope, alert) (
+                    ha_cause_level_info{service=~"backup",level!="note",exported_service=""}
+                    and time() - timestamp(ha_cause_level_info) < 90
+                  )
+                  or label_replace(
+                    label_replace(
+                      ALERTS{component="backup",alertstate="firing",alertname!="BackupNeedsAttention"},
+                      "scope", "$1", "backup", "(.+)"
+                    ),
+                    "alert", "$1", "alertname", "(.+)"
+                  )
+                )
+              )
+              and on (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, alert) (
+                  ha_cause_level_info{service=~"backup",level!="note",exported_service=""}
+                  and time() - timestamp(ha_cause_level_info) < 90
+                )
+                unless on (namespace, env, environment, team, scope, alert) label_replace(
+                  label_replace(
+                    ALERTS{component="backup",alertstate="firing",alertname!="BackupNeedsAttention"},
+                    "scope", "$1", "backup", "(.+)"
+                  ),
+                  "alert", "$1", "alertname", "(.+)"
+                )
+              )
+              unless on (namespace, env, environment, team, scope) label_replace(
+                ALERTS{component="backup",alertstate="firing",severity="critical"},
+                "scope", "$1", "backup", "(.+)"
+              )
+            ),
+            "backup", "$1", "scope", "(.+)"
+          )
+        for: 10m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: backup
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            (last_over_time(ha_cause_level_info{service=~'backup',level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeedsAttention.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: backup:certificate_warning_seconds = 1209600, backup:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring
@@ -651,3 +721,63 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  # These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
+  # corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.
+  - name: backup-status-renamed-labels
+    interval: 15s
+    rules:
+      - record: ha_active
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_active{exported_service=~"backup"} and time() - timestamp(ha_active) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_cause_level_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_cause_level_info{exported_service=~"backup"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_failovers_total
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_failovers_total{exported_service=~"backup"} and time() - timestamp(ha_failovers_total) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_look_interval_seconds{exported_service=~"backup"} and time() - timestamp(ha_look_interval_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_service_up
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_service_up{exported_service=~"backup"} and time() - timestamp(ha_service_up) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_unavailable_seconds_total
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_unavailable_seconds_total{exported_service=~"backup"}
+              and time() - timestamp(ha_unavailable_seconds_total) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )

@@ -2456,6 +2456,81 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      - alert: RedisNeedsAttention
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope) (
+              ha_cause_level_info{alert="RedisNeedsAttention",exported_service=""}
+              and time() - timestamp(ha_cause_level_info) < 90
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                last_over_time(ha_cause_level_info{service=~"redis",level!="note",exported_service=""}[8m])
+                unless on (namespace, env, environment, team, scope, alert) (
+                  group by (namespace, env, environment, team, scope, alert) (
+                    ha_cause_level_info{service=~"redis",level!="note",exported_service=""}
+                    and time() - timestamp(ha_cause_level_info) < 90
+                  )
+                  or label_replace(
+                    label_replace(
+                      ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
+                      "scope", "$1", "master_name", "(.+)"
+                    ),
+                    "alert", "$1", "alertname", "(.+)"
+                  )
+                )
+              )
+              and on (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, alert) (
+                  ha_cause_level_info{service=~"redis",level!="note",exported_service=""}
+                  and time() - timestamp(ha_cause_level_info) < 90
+                )
+                unless on (namespace, env, environment, team, scope, alert) label_replace(
+                  label_replace(
+                    ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
+                    "scope", "$1", "master_name", "(.+)"
+                  ),
+                  "alert", "$1", "alertname", "(.+)"
+                )
+              )
+              unless on (namespace, env, environment, team, scope) label_replace(
+                ALERTS{component="redis",alertstate="firing",severity="critical"},
+                "scope", "$1", "master_name", "(.+)"
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname="RedisWeakened",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
+          )
+        for: 10m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            (last_over_time(ha_cause_level_info{service=~'redis',level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNeedsAttention.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: redis:certificate_warning_seconds = 1209600, redis:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring
@@ -2577,6 +2652,15 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_active{exported_service=~"redis"} and time() - timestamp(ha_active) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_cause_level_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_cause_level_info{exported_service=~"redis"} and time() - timestamp(ha_cause_level_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -1,9 +1,10 @@
 """The rules of alerts/backup-status.yml."""
-from common import certificate_expiring, labels_renamed, name_conflict, no_exporter, reload_failed
+from common import (certificate_expiring, freshness, labels_renamed, name_conflict, needs_attention, no_exporter, reload_failed)
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
-    "backup-status.yml", group="backup-status", interval="15s", prefix="backup", component="backup", about="""
+    "backup-status.yml", group="backup-status", interval="15s", prefix="backup", component="backup", services="backup",
+    about="""
 Alerts on backups and drills. Load this file only if you run backup-status-exporter: without it, BackupNoExporter fires.
 README.md explains the conventions, and runbooks/ALERT.md what to do.
 
@@ -224,6 +225,9 @@ RULES: list[Rule] = [
         dashboard=HEALTH),
 
     *no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
+
+    freshness("backup"),
+    *needs_attention(FILE, "Backup", "backup"),
 
     reload_failed("Backup", MARKER),
     *certificate_expiring("backup", MARKER),

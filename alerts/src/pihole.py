@@ -1,6 +1,6 @@
 """The rules of alerts/pihole.yml."""
-from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage, no_exporter,
-                    reload_failed, rto_missed)
+from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage, needs_attention,
+                    no_exporter, reload_failed, rto_missed)
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
@@ -288,6 +288,8 @@ RULES: list[Rule] = [
     *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),
 
     exporter_down("Pihole", "pihole", MARKER, "its own site."),
+
+    *needs_attention(FILE, "Pihole", "pihole"),
 
     reload_failed("Pihole", MARKER),
     *certificate_expiring("pihole", MARKER),

@@ -2,8 +2,8 @@
 from dataclasses import replace
 
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage,
-                    name_conflict, no_exporter, nothing_shared, open_outage, reload_failed, rto_missed, weakened,
-                    with_failed_machine, young_exporters)
+                    name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, reload_failed, rto_missed,
+                    weakened, with_failed_machine, young_exporters)
 from rule import FAILOVER, HEALTH, OVERVIEW, P0, P1, P2, Alert, Rule, RuleFile, alert, define, in_words, record, threshold
 
 FILE = RuleFile(
@@ -649,6 +649,8 @@ RULES: list[Rule] = [
             It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events
             of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.""",
         dashboard=HEALTH),
+
+    *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened"),
 
     reload_failed("Redis", MARKER),
     *certificate_expiring("redis", MARKER),

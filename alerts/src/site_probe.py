@@ -1,6 +1,6 @@
 """The rules of alerts/site-probe.yml."""
-from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, name_conflict, no_exporter,
-                    nothing_shared, reload_failed, reported_outage)
+from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, name_conflict,
+                    needs_attention, no_exporter, nothing_shared, reload_failed, reported_outage)
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -587,6 +587,8 @@ RULES: list[Rule] = [
     *no_exporter("Site", "site-probe", MARKER, "The sites are"),
 
     exporter_down("Site", "site-probe", MARKER, "its own location."),
+
+    *needs_attention(FILE, "Site", "target_site"),
 
     reload_failed("Site", MARKER),
     *certificate_expiring("site", MARKER),

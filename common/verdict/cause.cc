@@ -1,5 +1,7 @@
 #include "common/verdict/cause.h"
 
+#include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "common/verdict/words.h"
@@ -9,6 +11,17 @@ namespace {
 const Metric kCause("ha_cause_info", Type::kInfo,
                     "Why the service is down or degraded, and which member is affected: one series for each cause.",
                     "service", "scope", "who", "cause", "is");
+const Metric kCauseLevel(
+    "ha_cause_level_info", Type::kInfo,
+    "The level of each cause (note, defect, danger or outage), and the alert that fires if it lasts.", "service",
+    "scope", "who", "cause", "is", "level", "alert");
+
+std::string_view FaultLevelName(FaultLevel level) {
+  constexpr std::string_view kNames[] = {"note", "defect", "danger", "outage"};
+  return kNames[static_cast<int>(level)];
+}
+
+FaultLevel LevelOf(const Found& found) { return found.cause->level; }
 
 std::string InWords(const Found& found) {
   return (found.who.empty() ? Capitalised(std::string(found.cause->is))
@@ -16,34 +29,47 @@ std::string InWords(const Found& found) {
          ".";
 }
 
+std::string CardTitle(const std::string& what, Tri works, Grade grade) {
+  if (grade == Grade::kGood) return what + " is up";
+  if (grade == Grade::kWarn) return what + " is up, but degraded";
+  if (grade == Grade::kUnknown) return "It is unknown whether " + what + " is up";
+  return what + (works.IsNo() ? " is down" : " does not serve its clients");
+}
+
 }  // namespace
 
-ReportCard CardOf(const std::string& what, Tri works, std::string lead, const std::vector<Found>& worst_first,
+FaultLevel WorstLevel(const std::vector<Found>& found) {
+  return found.empty() ? FaultLevel::kNote : LevelOf(*std::ranges::max_element(found, {}, LevelOf));
+}
+
+Grade GradeOf(Tri works, FaultLevel worst) {
+  if (works.IsNo() || worst == FaultLevel::kOutage) return Grade::kDown;
+  if (works.IsUnknown()) return Grade::kUnknown;
+  return worst == FaultLevel::kNote ? Grade::kGood : Grade::kWarn;
+}
+
+ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vector<Found> causes,
                   std::string_view runbook) {
-  ReportCard card{Grade::kGood, what + " is up", std::move(lead), {}, ""};
-  if (works.IsYes() && worst_first.empty()) return card;
-  if (works.IsYes()) {
-    card.grade = Grade::kWarn;
-    card.title += ", but degraded";
-  } else if (works.IsNo()) {
-    card.grade = Grade::kDown;
-    card.title = what + " is down";
-  } else {
-    card.grade = Grade::kUnknown;
-    card.title = "It is unknown whether " + what + " is up";
-  }
-  for (auto& found : worst_first) card.rows.emplace_back("Why", InWords(found));
-  if (worst_first.empty() && works.IsNo()) card.rows.emplace_back("Why", "The cause is unknown.");
-  for (auto& found : worst_first) {
-    if (found.cause->do_now.empty()) continue;
-    card.rows.emplace_back("Do now", found.cause->do_now);
-    break;
-  }
-  card.runbook =
-      worst_first.empty() || worst_first.front().cause->runbook.empty() ? runbook : worst_first.front().cause->runbook;
+  std::ranges::stable_sort(causes, std::greater(), LevelOf);
+  const auto first_note = std::ranges::find(causes, FaultLevel::kNote, LevelOf);
+  const std::vector<Found> faults(causes.begin(), first_note);
+  const std::vector<Found> notes(first_note, causes.end());
+
+  const Grade grade = GradeOf(works, WorstLevel(faults));
+  ReportCard card{grade, CardTitle(what, works, grade), std::move(lead), {}, ""};
+  for (const Found& fault : faults) card.rows.emplace_back("Why", InWords(fault));
+  if (faults.empty() && works.IsNo()) card.rows.emplace_back("Why", "The cause is unknown.");
+  const auto advised = std::ranges::find_if(faults, [](const Found& fault) { return !fault.cause->do_now.empty(); });
+  if (advised != faults.end()) card.rows.emplace_back("Do now", advised->cause->do_now);
+  for (const Found& note : notes) card.rows.emplace_back("Note", InWords(note));
+  if (grade != Grade::kGood)
+    card.runbook = faults.empty() || faults.front().cause->runbook.empty() ? runbook : faults.front().cause->runbook;
   return card;
 }
 
 void ShowCauses(std::string_view service, std::string_view scope, const std::vector<Found>& found, Samples& out) {
-  for (auto& f : found) out.Add(kCause, {service, scope, f.who, f.cause->name, f.cause->is}, 1);
+  for (auto& [cause, who] : found) {
+    out.Add(kCause, {service, scope, who, cause->name, cause->is}, 1);
+    out.Add(kCauseLevel, {service, scope, who, cause->name, cause->is, FaultLevelName(cause->level), cause->alert}, 1);
+  }
 }

@@ -39,6 +39,9 @@ BackupNeverSucceeded:
   description: >-
     The exporter has not found a single file that would restore. Often its configuration names the wrong folder or the
     wrong pattern for file names.
+BackupNeedsAttention:
+  dashboard: sentinel-ha-overview?var-scope={scope}
+  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
 BackupNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -189,6 +192,9 @@ PiholeGravityUnreadable:
 PiholeListFailing:
   dashboard: sentinel-component-health
   description: For two days at least one enabled list has failed to download. Pi-hole uses its old copy, or nothing.
+PiholeNeedsAttention:
+  dashboard: sentinel-ha-overview?var-scope={scope}
+  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
 PiholeNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -300,6 +306,9 @@ PostgresMemberDiverged:
   description: >-
     Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL, which may be
     the only copy of acknowledged commits. Pause Patroni and copy the rows before the member is rewound.
+PostgresNeedsAttention:
+  dashboard: sentinel-ha-overview?var-scope={scope}
+  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
 PostgresNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -503,6 +512,9 @@ RedisMemoryNearLimit:
   description: >-
     At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what has
     grown, or raise maxmemory while the host has memory left.
+RedisNeedsAttention:
+  dashboard: sentinel-ha-overview?var-scope={scope}
+  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
 RedisNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -673,6 +685,9 @@ SiteLost:
   description: >-
     Neither the checks of the site nor its database servers get a response. The alerts on the consequences are held
     back. SiteDown or SitesDown reports the loss.
+SiteNeedsAttention:
+  dashboard: sentinel-ha-overview?var-scope={scope}
+  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
 SiteNoExporter:
   dashboard: sentinel-ha-overview
   description: >-

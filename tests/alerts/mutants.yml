@@ -563,6 +563,10 @@
 - {rule: RedisEventsUnheard, name: of a Sentinel that is silent altogether,
    old: and on (sentinel) max by (sentinel) (redis_sentinel_sentinel_up) == 1, new: ""}
 - {rule: RedisEventsUnheard, name: for too short, old: "for: 5m", new: "for: 4m"}
+- {rule: RedisNeedsAttention, name: no freshness guard, old: "fresh(", new: "("}
+- {rule: "redis:alternating_faults", alert: RedisNeedsAttention, name: a single change counts, old: "[8m]", new: "[15m]"}
+- {rule: "redis:alternating_faults", alert: RedisNeedsAttention, name: notes count, old: ',level!="note"', new: ""}
+- {rule: "redis:alternating_faults", alert: RedisNeedsAttention, name: a ticket beside a page, old: critical, new: none}
 - {rule: RedisReloadFailed, name: every job,
    old: "and on (job, instance)", new: "unless on (job, instance) 0 >"}
 - {rule: RedisReloadFailed, name: taken, old: "== 0", new: ">= 0"}

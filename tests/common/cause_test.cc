@@ -44,8 +44,10 @@ TEST(Seen, ExpiresAfterItsLifetime) {
   EXPECT_EQ(lag.Last(), nullptr);
 }
 
-constexpr Cause kFull{"disk_full", "the disk is full", "Free space there.", "DiskFull"};
-constexpr Cause kOdd{"odd", "it behaves oddly", "", ""};
+constexpr Cause kFull{"disk_full", "the disk is full", "Free space there.", "DiskFull", FaultLevel::kDefect};
+constexpr Cause kOdd{"odd", "it behaves oddly", "", "", FaultLevel::kDefect, "NeedsAttention"};
+constexpr Cause kUntuned{"untuned", "its cache is small", "Enlarge it.", "Tuning", FaultLevel::kNote};
+constexpr Cause kLocked{"locked", "clients wait", "End the session.", "Blocked", FaultLevel::kOutage};
 
 TEST(Cause, ACardIsGoodOnlyIfTheServiceIsUpWithoutFindings) {
   for (Tri works : kAll)
@@ -65,6 +67,31 @@ TEST(Cause, AdviceFollowsFromACause) {
                 {"Why", "pg2: the disk is full."}, {"Why", "It behaves oddly."}, {"Do now", "Free space there."}}));
   EXPECT_EQ(CardOf("Cluster a", false, "", {{&kOdd}}, "NoLeader").runbook, "NoLeader");
   EXPECT_EQ(CardOf("Cluster a", false, "", {{&kFull}}, "NoLeader").runbook, "DiskFull");
+}
+
+TEST(Cause, ANoteIsShownOnAGoodCard) {
+  const ReportCard card = CardOf("Cluster a", true, "", {{&kUntuned, "pg1"}}, "NoLeader");
+  EXPECT_EQ(card.grade, Grade::kGood);
+  EXPECT_EQ(card.rows, (decltype(card.rows){{"Note", "pg1: its cache is small."}}));
+  EXPECT_EQ(card.runbook, "");
+}
+
+TEST(Cause, AnOutageComesFirstAndMakesTheCardRedAlthoughTheExporterIsServed) {
+  const ReportCard card = CardOf("Cluster a", true, "", {{&kFull}, {&kLocked}}, "NoLeader");
+  EXPECT_EQ(card.grade, Grade::kDown);
+  EXPECT_EQ(card.title, "Cluster a does not serve its clients");
+  EXPECT_EQ(card.rows, (decltype(card.rows){
+                           {"Why", "Clients wait."}, {"Why", "The disk is full."}, {"Do now", "End the session."}}));
+  EXPECT_EQ(card.runbook, "Blocked");
+}
+
+TEST(Cause, TheSeriesCarryLevelAndAlert) {
+  Samples samples;
+  ShowCauses("postgres", "a", {{&kUntuned}, {&kOdd}, {&kLocked}}, samples);
+  const std::string page = RenderPage({&samples}, Format::kText);
+  for (const char* labels :
+       {R"(level="note",alert="")", R"(level="defect",alert="NeedsAttention")", R"(level="outage",alert="Blocked")"})
+    EXPECT_NE(page.find(labels), std::string::npos) << page;
 }
 
 }  // namespace cause_test

@@ -51,6 +51,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them"},
     {"BackupPlaceUnreadable", "cannot read {{$labels.place}}"},
     {"BackupWalGap", "segments missing from the WAL archive: {{$value}}"},
+    {"NeedsAttention", "needs attention"},
     {"PiholeApiDead", "DNS is up, but its API fails"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
     {"PiholesDown", "Pi-holes do not resolve names"},

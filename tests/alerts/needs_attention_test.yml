@@ -1,0 +1,132 @@
+# Each exporter's ticket for the faults that no other alert reports.
+rule_files: [../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/pihole.yml, ../../alerts/site-probe.yml, ../../alerts/backup-status.yml, addresses.rules]
+evaluation_interval: 15s
+tests:
+  - name: "PostgresNeedsAttention: one ticket for two observers; resolves when the cause is missing"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="n1",is="it is odd",level="defect",alert="PostgresNeedsAttention",instance="x"}'
+        values: 1x14 stale
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="n1",is="it is odd",level="defect",alert="PostgresNeedsAttention",instance="y"}'
+        values: 1x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: PostgresNeedsAttention}
+      - eval_time: 11m
+        alertname: PostgresNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, pg_cluster: a, severity: warning, priority: P2, component: postgres, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is odd"
+      - {eval_time: 19m, alertname: PostgresNeedsAttention}
+
+  - name: "RedisNeedsAttention: one ticket for two observers; resolves when the cause is missing"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n1",is="it is odd",level="defect",alert="RedisNeedsAttention",instance="x"}'
+        values: 1x14 stale
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n1",is="it is odd",level="defect",alert="RedisNeedsAttention",instance="y"}'
+        values: 1x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RedisNeedsAttention}
+      - eval_time: 11m
+        alertname: RedisNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, master_name: a, severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is odd"
+      - {eval_time: 19m, alertname: RedisNeedsAttention}
+
+  - name: "PiholeNeedsAttention: one ticket for two observers; resolves when the cause is missing"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="dns",scope="a",who="n1",is="it is odd",level="defect",alert="PiholeNeedsAttention",instance="x"}'
+        values: 1x14 stale
+      - series: 'ha_cause_level_info{service="dns",scope="a",who="n1",is="it is odd",level="defect",alert="PiholeNeedsAttention",instance="y"}'
+        values: 1x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: PiholeNeedsAttention}
+      - eval_time: 11m
+        alertname: PiholeNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, pihole: a, severity: warning, priority: P2, component: dns, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is odd"
+      - {eval_time: 19m, alertname: PiholeNeedsAttention}
+
+  - name: "SiteNeedsAttention: one ticket for two observers; resolves when the cause is missing"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="site",scope="a",who="n1",is="it is odd",level="defect",alert="SiteNeedsAttention",instance="x"}'
+        values: 1x14 stale
+      - series: 'ha_cause_level_info{service="site",scope="a",who="n1",is="it is odd",level="defect",alert="SiteNeedsAttention",instance="y"}'
+        values: 1x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SiteNeedsAttention}
+      - eval_time: 11m
+        alertname: SiteNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, target_site: a, severity: warning, priority: P2, component: site, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is odd"
+      - {eval_time: 19m, alertname: SiteNeedsAttention}
+
+  - name: "BackupNeedsAttention: one ticket for two observers; resolves when the cause is missing"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="backup",scope="a",who="n1",is="it is odd",level="defect",alert="BackupNeedsAttention",instance="x"}'
+        values: 1x14 stale
+      - series: 'ha_cause_level_info{service="backup",scope="a",who="n1",is="it is odd",level="defect",alert="BackupNeedsAttention",instance="y"}'
+        values: 1x14
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BackupNeedsAttention}
+      - eval_time: 11m
+        alertname: BackupNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, backup: a, severity: warning, priority: P2, component: backup, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is odd"
+      - {eval_time: 19m, alertname: BackupNeedsAttention}
+
+  - name: "RedisNeedsAttention: a alternates beside an unrelated ticket; b changes once, c alternates with a note, d has a
+      ticket for one of its faults, e pages, and f has a ticket for its obstacle"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n1",is="it is gone",level="defect",alert="Gone",instance="x"}'
+        values: 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n1",is="it is slow",level="defect",alert="Slow",instance="x"}'
+        values: _ _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="b",who="n1",is="it is gone",level="defect",alert="Gone",instance="x"}'
+        values: 1 1 stale
+      - series: 'ha_cause_level_info{service="redis",scope="b",who="n1",is="it is slow",level="defect",alert="Slow",instance="x"}'
+        values: _ _ 1x28
+      - series: 'ha_cause_level_info{service="redis",scope="c",who="n1",is="it is gone",level="defect",alert="Gone",instance="x"}'
+        values: 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="c",who="n1",is="it is small",level="note",alert="",instance="x"}'
+        values: _ _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="d",who="n1",is="it is gone",level="defect",alert="Gone",instance="x"}'
+        values: 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="d",who="n1",is="it is slow",level="defect",alert="Slow",instance="x"}'
+        values: _ _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="e",who="n1",is="it is gone",level="defect",alert="Gone",instance="x"}'
+        values: 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="e",who="n1",is="it is slow",level="defect",alert="Slow",instance="x"}'
+        values: _ _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _
+      - series: 'ha_cause_level_info{service="redis",scope="f",who="n1",is="it differs",level="defect",alert="RedisNeedsAttention",instance="x"}'
+        values: 1x30
+      - series: 'ALERTS{alertname="Other",alertstate="firing",component="redis",severity="warning",master_name="a"}'
+        values: 1x30
+      - series: 'ALERTS{alertname="Slow",alertstate="firing",component="redis",severity="warning",master_name="d"}'
+        values: 1x30
+      - series: 'ALERTS{alertname="Down",alertstate="firing",component="redis",severity="critical",master_name="e"}'
+        values: 1x30
+      - series: 'ALERTS{alertname="RedisWeakened",alertstate="firing",component="redis",severity="warning",master_name="f"}'
+        values: 1x30
+    alert_rule_test:
+      - {eval_time: 11m, alertname: RedisNeedsAttention}
+      - eval_time: 13m
+        alertname: RedisNeedsAttention
+        exp_alerts:
+          - exp_labels: {scope: a, master_name: a, severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations:
+              summary: "a: needs attention; n1: it is gone; n1: it is slow"
+      - {eval_time: 20m, alertname: RedisNeedsAttention}
