@@ -134,10 +134,11 @@ checks(lab servers tests/lab tests/rig COMMAND ${tests}/lab/lab_test.sh)
 set_tests_properties(lab PROPERTIES RUN_SERIAL ON)
 # The example of two sites, as it is, and with mistakes in it. They wait most of the time.
 foreach(incident down lost)
-  checks(sites_${incident} servers packaging/examples/prometheus packaging/examples/compose.yml tests/two-sites
+  checks(sites_${incident} servers packaging/compose tests/two-sites
     COMMAND ${tests}/two-sites/run ${incident})
 endforeach()
 checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
+checks(compose_example programs COMMAND ${tests}/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 add_executable(core_bench bench/core_bench.cc)
 target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)
