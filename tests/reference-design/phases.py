@@ -1,0 +1,246 @@
+"""What the owner of the reference design does, and what the suite must then report."""
+import json
+import re
+import time
+from contextlib import suppress
+
+import viewer
+from rig.compose_example import FOLDER
+from rig.name_servers import PUBLIC_NAME, resolve
+from rig.waiting import http, until
+from world import PUBLIC_ADDRESSES, RESOLVER
+
+# These tickets report a past event, and stay open for an hour or more.
+EVENTS = {"PostgresFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
+
+
+def eventually(what, condition, seconds=600):
+    return until(what, condition, seconds, pause=5)
+
+
+def notified(world, name):
+    return [one for one in world.notifications if one["alertname"] == name]
+
+
+def pages(world):
+    return sorted(one["alertname"] for one in world.notifications if one["receiver"] == "page")
+
+
+def arrived_once(world, name, priority, text):
+    found = notified(world, name)
+    assert [(one["priority"], one["receiver"]) for one in found] == [(priority, "ticket" if priority == "P2" else "page")], found
+    assert text in found[0]["summary"], found
+    assert name in http(found[0]["runbook_url"])
+    assert "<title>" in http(found[0]["status_url"], seconds=10)
+    board = re.match(r"http://10.0.0.2:3000/d/([\w-]+)", found[0]["dashboard_url"])[1]
+    assert (world.cloud.example.folder / f"dashboards/{board}.json").exists()
+
+
+def await_quiet(world):
+    def is_quiet():
+        active = {one["alertname"] for site in world.sites for one in site.query('ALERTS{priority=~"P0|P1|P2"}')}
+        assert active <= EVENTS, active - EVENTS
+        return all(site.query("count(sentinel_exporter_build_info) == 9") for site in world.sites)
+
+    eventually("all exporters are up, and no alert is active", is_quiet, 420)
+
+
+def commands_of_step(number):
+    """Returns the arguments of each Compose command in that step of the manual."""
+    step = re.search(rf"(?ms)^## {number}\. .*?^## ", (FOLDER / "README.md").read_text())[0]
+    return [line.split() for line in re.findall(r"(?m)^docker compose ([^#\n]*)", step)]
+
+
+def install(world):
+    """Follows the manual on both hosts."""
+    world.on_premise.sql(re.search(r"(?s)```sql\n(.*?)```", (FOLDER / "README.md").read_text())[1].replace("...", "exporter $ecret #1"))
+    for site in world.sites:
+        for words in commands_of_step(3) + commands_of_step(4):
+            site.suite(*words)
+        site.project("restart", "prometheus")
+        # The tests that run without Compose rely on this.
+        for name, real in json.loads(site.suite("config", "--format=json").replace("$$", "$"))["services"].items():
+            for key in ("environment", "command", "entrypoint", "scale"):
+                assert real.get(key) in (None, site.example.service(name).get(key)), (name, key, real[key])
+    for site in world.sites:
+        eventually("Prometheus scrapes all exporters", lambda: site.query("count(sentinel_exporter_build_info) == 9"))
+
+
+def checks(world):
+    """The connection checks of the manual pass, and whatif knows that a host runs a whole Redis."""
+    exporters = [f"--exporter={one['instance']}" for one in world.cloud.query("sentinel_exporter_build_info")]
+    try:
+        answer = world.on_premise.suite("exec", "sentinel-postgres-ha", "sentinelctl", "whatif", "--planned", "cloud-host", *exporters)
+        raise AssertionError(f"the host of a whole Redis may be switched off: {answer}")
+    except RuntimeError as refusal:
+        assert "cloud/mymaster" in str(refusal), refusal
+    # With podman, `run --rm` may lose the exit status.
+    results = [site.suite(*words) for site in world.sites for words in commands_of_step(5)
+               if site is world.on_premise or "sentinel-pihole" not in words]
+    failed = [result for result in results if not re.search("(?m)the configuration is valid$", result)]
+    assert len(results) == 9 and not failed, "\n".join(failed)
+
+
+def healthy(world):
+    """No alert fires in the first 15 minutes."""
+    for site in world.sites:
+        eventually("15 minutes have passed", lambda: site.query("count(sentinel_exporter_build_info offset 15m) == 9"), 20 * 60)
+    for site in world.sites:
+        fired = site.query('max_over_time(ALERTS{alertstate="firing"}[1h]) or ALERTS and ALERTS offset 5m')
+        assert not fired, fired
+    assert not world.notifications, world.notifications
+
+
+def signal_replay(site, name):
+    """Patroni would undo pg_wal_replay_pause()."""
+    (pid,), = site.sql("select pid from pg_stat_activity where backend_type = 'startup'", port=5441)
+    site.project("exec", "postgres-primary", "sh", "-c", f"kill -{name} {pid}")
+
+
+def alerts(world):
+    """Five of the owner's six alerts arrive once. The sixth is part of site_lost."""
+    expected = {"PostgresReplicationLag": ("P1", "cloud"), "BackupFailed": ("P1", "postgres"), "PiholesDown": ("P1", "pihole2"),
+                "NodeDiskNearLimit": ("P2", "10.0.0.1"), "NodeMemoryNearLimit": ("P2", "10.0.0.2")}
+    signal_replay(world.cloud, "STOP")
+    with suppress(RuntimeError):
+        world.back_up(database="missing")
+    for pihole in world.piholes[1:]:
+        pihole.machine.stop("pihole")
+    world.on_premise.machine.run("sh", "-c", "fallocate -l $(($(df -B1 --output=avail disk | tail -n 1) * 9 / 10)) disk/full")
+    world.cloud.use_memory(percent=92)
+    try:
+        eventually("the pages arrive", lambda: all(notified(world, name) for name in expected if expected[name][0] == "P1"))
+    finally:
+        signal_replay(world.cloud, "CONT")
+        world.back_up()
+        for pihole in world.piholes[1:]:
+            pihole.machine.start("pihole")
+    eventually("the tickets arrive", lambda: all(notified(world, name) for name in expected))
+    world.on_premise.machine.run("rm", "disk/full")
+    world.cloud.use_memory(percent=30)
+    await_quiet(world)
+    for name, (priority, text) in expected.items():
+        arrived_once(world, name, priority, text)
+    assert pages(world) == ["BackupFailed", "PiholesDown", "PostgresReplicationLag"], pages(world)
+
+
+def leader(world):
+    """The owner's test 1: the leader's container stops, the replica is promoted, and the old leader returns as a replica."""
+    site = world.on_premise
+    stopped = time.monotonic()
+    site.project("stop", "postgres-primary")
+    until("clients can write", lambda: site.sql("insert into beats values (now())"), 120)
+    downtime = time.monotonic() - stopped
+    site.project("start", "postgres-primary")
+    eventually("the old leader and the cloud follow the new one", world.standbys_stream)
+    eventually("both exporters report the failover", lambda: site.query(
+        'count(ha_last_failover_info{service="postgres",from=~".*postgres-primary.*",to=~".*postgres-replica.*"}) == 2'), 120)
+    measured = [one["value"] for one in site.query('ha_last_outage_low_seconds{service="postgres"}')]
+    print(f"  a client wrote again after {downtime:.1f} s; the exporters saw no leader for at least {measured} s")
+    assert len(measured) == 2 and max(measured) <= downtime
+    assert not site.query("ha_last_failover_lost_low_bytes > 0")
+    await_quiet(world)
+    assert not pages(world), pages(world)
+
+
+def restore(world):
+    """The owner's test 3: a dropped table is restored from a backup that the suite reports as the newest valid one."""
+    site = world.on_premise
+    site.sql("create table orders as select 42 as id")
+    eventually("the member that is dumped has the row", lambda: site.sql("select id from orders", port=5441))
+    began = int(time.time())
+    dump = world.back_up()
+    eventually("both sites have a valid backup of that time",
+               lambda: site.query(f"count(backup_recovery_point_timestamp_seconds >= {began}) == 2"))
+    site.sql("drop table orders")
+    site.machine.run("bash", "-o", "pipefail", "-c", f"zcat {dump} | podman exec -i -e PGPASSWORD=owner-secret "
+                     "sentinel-postgres-primary-1 psql -1 -v ON_ERROR_STOP=1 -h postgres-haproxy")
+    assert site.sql("select id from orders") == [(42,)]
+    await_quiet(world)
+    assert not pages(world), pages(world)
+
+
+def down_and_up(world):
+    """The owner's test 4: the Pi-holes work without the project. It returns with new addresses, and leaves no untrue alert."""
+    def redis_nodes():
+        return {(one["master_name"], one["node"]) for one in world.cloud.query("redis_sentinel_node_up == 1")}
+
+    before = redis_nodes()
+    # In the cloud, the exporters keep running and see the containers move.
+    with suppress(RuntimeError):  # The network is still in use.
+        world.cloud.project("down")
+    world.cloud.project("up", "-d")
+    site = world.on_premise
+    site.suite("down")
+    site.project("down")
+    for pihole in world.piholes:
+        assert (resolve(pihole.address, "google.com"), resolve(pihole.address, "ads.google.com")) == ("192.0.2.10", "0.0.0.0")
+    site.use_subnet("172.19.0.0/16")
+    site.project("up", "-d")
+    site.suite("up", "-d")
+    eventually("the standbys stream again", world.standbys_stream)
+    eventually("the Pi-holes are monitored again", lambda: world.cloud.query("pihole_filtering == 3"))
+    eventually("all Redis nodes have new addresses", lambda: len(redis_nodes() - before) == 6)
+    await_quiet(world)
+    untrue = [one for one in world.notifications if re.search("Lost|SplitBrain|Conflict|Piholes?Down|RedisFailover$", one["alertname"])]
+    assert not untrue, untrue
+
+
+def panels_of(site):
+    """Maps the title of each panel to its rows, as Grafana shows them from this site's Prometheus."""
+    boards = [json.loads(path.read_text()) for path in site.example.folder.glob("dashboards/*.json")]
+    assert len(boards) == 3
+    panels = {}
+    with viewer.running([viewer.NEWEST]) as grafana:
+        for board in boards:
+            for title, part in viewer.parts_of(board).items():
+                shown = grafana.show(site, board, part, int(time.time()), span=3600)[viewer.NEWEST]
+                assert "error" not in shown, (title, shown)
+                panels[title] = [re.sub(r"<\w+>", "", " | ".join(row)) for row in shown["rows"]]
+    site.machine.write("panels.log", json.dumps(panels, indent=1))
+    return panels
+
+
+def site_lost(world):
+    """The owner's test 2: on-premise goes down, DNS moves, and the standby is promoted. The cloud's dashboards show it."""
+    cloud = world.cloud
+    lost = time.monotonic()
+    world.on_premise.suite("down")
+    world.on_premise.project("down")
+    eventually("the operator is asked to promote the standby", lambda: notified(world, "PostgresPromoteByHand"), 300)
+    http(f"http://{cloud.address}:8008/config", "PATCH", {"standby_cluster": None})
+    until("the cloud accepts writes", lambda: cloud.sql("insert into beats values (now())"))
+    until("DNS leads to the cloud", lambda: resolve(RESOLVER, PUBLIC_NAME) == PUBLIC_ADDRESSES["cloud"])
+    downtime = time.monotonic() - lost
+    for expression in ('site_mode{mode="takeover"} == 1', 'ha_service_up{service="postgres_rw"} == 1',
+                       f'0 < ha_last_outage_low_seconds{{service="site",scope="all"}} <= {downtime}',
+                       'ha_last_failover_lost_seconds{service="postgres"} < 300'):
+        eventually(expression, lambda: cloud.query(expression), 120)
+    print(f"  the cloud served users and writes after {downtime:.0f} s")
+    eventually("the page on the database resolves", lambda: "PostgresPromoteByHand" not in cloud.firing())
+    panels = panels_of(cloud)
+    print(f"  {sum(map(bool, panels.values()))} of {len(panels)} panels and annotations have data")
+    wrong = {title: panels[title] for title, rows in AFTER_THE_LOSS.items()
+             if not all(any(re.search(row, shown) for shown in panels[title]) for row in rows)}
+    assert not wrong, wrong
+    arrived_once(world, "SiteDown", "P0", "on-premise")
+    arrived_once(world, "PostgresPromoteByHand", "P0", "postgres-primary")
+    assert set(pages(world)) <= {"SiteDown", "PostgresPromoteByHand", "PiholeNoExporter", "PostgresNoFailoverCandidate"}, pages(world)
+
+
+# Rows that each panel must have on the surviving site.
+AFTER_THE_LOSS = {
+    "Overall status": ["P0"],
+    "Active alerts": ["SiteDown"],
+    "Service status": ["Users . UP", "Sites . DEGRADED", "DNS . UNKNOWN"],
+    "Site status": ["on-premise . DOWN . standby", "cloud . UP . active"],
+    "Active database primary": ["PostgreSQL sentinel . UP .*cloud", "cloud/mymaster . UP", "on-premise/mymaster . UNKNOWN"],
+    "Backup status": ["postgres-copy"],
+    "RTO and RPO": ["PostgreSQL sentinel . UP", "Users . UP"],
+    "Failover events": ["cloud/postgres-primary"],
+    "PostgreSQL cluster": ["sentinel . 1"],
+    "PostgreSQL members": ["cloud/postgres-primary.*(?i:leader|primary)"],
+    "Redis Sentinel": ["cloud/mymaster . 3"],
+    "Machines": ["10.0.0.2:9100.*30"],
+}
+PHASES = [checks, healthy, alerts, leader, restore, down_and_up, site_lost]

@@ -1,0 +1,95 @@
+# The owner's project, which both hosts run, after step 1 of packaging/compose/README.md.
+name: sentinel
+
+x-server: &server
+  image: reference-servers
+  pull_policy: never
+  init: true
+  volumes: [&project ".:/project:ro"]
+
+x-patroni: &patroni
+  <<: *server
+  user: postgres
+  command: [patroni, /project/patroni.yml]
+  depends_on: [etcd]
+  stop_grace_period: 30s
+
+x-replica: &replica
+  <<: *server
+  command: redis-server /project/redis.conf --replicaof redis-master 6379
+  depends_on: [redis-master]
+
+x-sentinel: &sentinel
+  <<: *server
+  command: sh -c 'cp /project/sentinel.conf /data && exec redis-server /data/sentinel.conf --sentinel'
+  depends_on: [redis-replica-1, redis-replica-2]
+
+services:
+  etcd:
+    <<: *server
+    command: etcd --data-dir /data/etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379
+    ports: ["${ADDRESS}:2379:2379"]
+    volumes: ["etcd:/data"]
+  postgres-primary:
+    <<: *patroni
+    environment:
+      PATRONI_NAME: postgres-primary
+      PATRONI_RESTAPI_CONNECT_ADDRESS: ${ADDRESS}:8008
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${ADDRESS}:5441
+    ports: ["${ADDRESS}:8008:8008", "${ADDRESS}:5441:5432"]
+    volumes: [*project, "primary:/data"]
+  postgres-replica:
+    <<: *patroni
+    profiles: [on-premise]
+    environment:
+      PATRONI_NAME: postgres-replica
+      PATRONI_RESTAPI_CONNECT_ADDRESS: ${ADDRESS}:8009
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${ADDRESS}:5442
+    ports: ["${ADDRESS}:8009:8008", "${ADDRESS}:5442:5432"]
+    volumes: [*project, "replica:/data"]
+  postgres-haproxy:
+    <<: *server
+    command: haproxy -db -f /project/haproxy.cfg
+    depends_on:
+      postgres-primary: {condition: service_started}
+      postgres-replica: {condition: service_started, required: false}
+    ports: ["${ADDRESS}:5432:5432", "${ADDRESS}:5433:5433", "${ADDRESS}:7000:7000"]
+
+  redis-master:
+    <<: *server
+    command: redis-server /project/redis.conf
+    volumes: [*project, "redis:/data"]
+  redis-replica-1: *replica
+  redis-replica-2: *replica
+  redis-sentinel-1: *sentinel
+  redis-sentinel-2: *sentinel
+  redis-sentinel-3: *sentinel
+
+  backend:
+    <<: *server
+    command: haproxy -db -f /project/backend.cfg
+    ports: ["${ADDRESS}:8000:8000", "${PUBLIC_ADDRESS}:80:8000"]
+  minio:
+    <<: *server
+    profiles: [on-premise]
+    command: minio server /data
+    environment:
+      MINIO_ROOT_USER: owner
+      MINIO_ROOT_PASSWORD: bucket-secret
+      MINIO_UPDATE: "off"
+      RCLONE_S3_PROVIDER: Minio
+      RCLONE_S3_ENDPOINT: http://localhost:9000
+      RCLONE_S3_ACCESS_KEY_ID: owner
+      RCLONE_S3_SECRET_ACCESS_KEY: bucket-secret
+    ports: ["${ADDRESS}:9000:9000"]
+    volumes: ["./minio:/usr/bin/minio:ro", "minio:/data"]
+  prometheus:
+    <<: *server
+    command: prometheus --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/data
+    ports: ["${ADDRESS}:9090:9090"]
+    volumes: ["./prometheus:/etc/prometheus:ro", "prometheus:/data"]
+
+networks:
+  default: {ipam: {config: [{subnet: "${SUBNET}"}]}}
+
+volumes: {etcd: {}, primary: {}, replica: {}, redis: {}, minio: {}, prometheus: {}}
