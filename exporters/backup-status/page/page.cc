@@ -4,6 +4,7 @@
 
 #include "common/forecast/without.h"
 #include "common/log.h"
+#include "exporters/backup-status/forecast/forecast.h"
 
 namespace {
 

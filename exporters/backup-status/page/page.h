@@ -47,7 +47,6 @@ ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
 std::string NoteOf(const FileRecord& file);
 // Explains why the last run failed. It is empty if the run's report gives no reason.
 std::string FailureReasonOf(const BackupSnapshot& backup);
-std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now);
 
 std::vector<Story> EventsOf(const BackupHistory& history);
 ReportStrip LastDayOf(const BackupHistory& history, const Now& now);

@@ -8,6 +8,7 @@
 #include "common/forecast/without.h"
 #include "common/system/internal_error.h"
 #include "common/verdict/words.h"
+#include "exporters/backup-status/forecast/forecast.h"
 
 namespace {
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "exporters/backup-status/page/page.h"
+#include "exporters/backup-status/forecast/forecast.h"
 #include "tests/exporters/backup-status/replay.h"
 
 namespace forecast_test {

@@ -1,5 +1,6 @@
+#include "exporters/backup-status/forecast/forecast.h"
+
 #include "common/forecast/checklist.h"
-#include "exporters/backup-status/page/page.h"
 
 std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now) {
   constexpr std::string_view kName = "valid_backup_remains";
