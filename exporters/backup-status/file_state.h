@@ -61,5 +61,6 @@ struct Finding {
   std::optional<double> data_time{};
   // For a base backup of a standby, when the primary made the last checkpoint that the standby had replayed.
   std::optional<double> standby_checkpoint_at{};
+  bool has_wasted_download = false;  // It proved unreadable only after much of it was downloaded.
   bool operator==(const Finding&) const = default;
 };

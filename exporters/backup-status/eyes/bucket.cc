@@ -11,7 +11,7 @@
 
 namespace {
 
-constexpr std::size_t kMaxPage = 8 << 20, kPiece = 4 << 20;
+constexpr std::size_t kMaxPage = 8 << 20;
 
 HttpOptions ClientOptions(const S3Options& options) {
   HttpOptions http;
@@ -29,9 +29,10 @@ std::string HostOf(const std::string& url) {
 
 }  // namespace
 
-Bucket::Bucket(S3Options options, FileNames names)
+Bucket::Bucket(S3Options options, FileNames names, std::int64_t piece_bytes)
     : Source(std::move(names)),
       options_(std::move(options)),
+      piece_bytes_(piece_bytes),
       region_(options_.region),
       client_(ClientOptions(options_)) {}
 
@@ -181,10 +182,10 @@ std::string Bucket::Hint() const {
 
 absl::StatusOr<std::size_t> Bucket::Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                          const Deadline& deadline) {
-  const bool have = piece_key_ == file.name && offset >= piece_offset_ &&
+  const bool have = piece_file_ == file && offset >= piece_offset_ &&
                     offset < piece_offset_ + static_cast<std::int64_t>(piece_.size());
   if (!have) {
-    const std::int64_t end = std::min<std::int64_t>(offset + kPiece, file.bytes);
+    const std::int64_t end = std::min<std::int64_t>(offset + piece_bytes_, file.bytes);
     auto piece = Get(KeyOf(file.name), {},
                      {"Range: bytes=" + std::to_string(offset) + "-" + std::to_string(end - 1),
                       "If-Match: \"" + file.version + "\""},
@@ -193,7 +194,7 @@ absl::StatusOr<std::size_t> Bucket::Read(const BackupFile& file, std::int64_t of
     if (static_cast<std::int64_t>(piece->size()) != end - offset)
       return Named(absl::DataLossError(file.name + ": the response is not the requested range"));
     piece_ = *std::move(piece);
-    piece_key_ = file.name;
+    piece_file_ = file;
     piece_offset_ = offset;
   }
   const std::string_view rest = std::string_view(piece_).substr(static_cast<std::size_t>(offset - piece_offset_));

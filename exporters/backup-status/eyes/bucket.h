@@ -10,7 +10,10 @@
 // objects. It never writes.
 class Bucket : public Source {
  public:
-  Bucket(S3Options options, FileNames names);
+  static constexpr std::int64_t kPieceBytes = 4 << 20;
+
+  // Read() requests `piece_bytes` at once.
+  Bucket(S3Options options, FileNames names, std::int64_t piece_bytes = kPieceBytes);
   absl::Status ForEach(const Visit& visit, const Deadline& deadline) override;
   absl::StatusOr<std::size_t> Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                    const Deadline& deadline) override;
@@ -35,12 +38,14 @@ class Bucket : public Source {
   absl::Status Named(const absl::Status& status) const;
 
   const S3Options options_;
+  const std::int64_t piece_bytes_;
   std::string region_;
   std::string refusal_code_;  // Of the last request, as in S3Error.
   bool can_skip_ = true;      // The server supports start-after.
   int cut_names_ = 0;         // Names in the last listing that began with a slash after the prefix.
   HttpClient client_;
   // The range that was fetched last. It is larger than one Read(), because each request takes time.
-  std::string piece_key_, piece_;
+  std::string piece_;
+  BackupFile piece_file_;
   std::int64_t piece_offset_ = 0;
 };

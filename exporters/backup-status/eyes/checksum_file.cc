@@ -29,8 +29,8 @@ std::string ChecksumIn(std::string_view text, std::string_view name, std::size_t
   return "";
 }
 
-absl::StatusOr<std::optional<WrittenChecksum>> FindChecksum(Source& source, const std::string& name,
-                                                            const Deadline& deadline) {
+absl::StatusOr<std::optional<WrittenChecksum>> FindChecksum(
+    const std::string& name, const std::function<absl::StatusOr<std::string>(const std::string&)>& read_file) {
   const std::string folder = name.substr(0, name.rfind('/') + 1);
   struct Kind {
     std::string ending, list;
@@ -44,7 +44,7 @@ absl::StatusOr<std::optional<WrittenChecksum>> FindChecksum(Source& source, cons
     for (const std::string& file : {name + kind.ending, name + kind.ending + "sum", folder + kind.list})
       places.emplace_back(file, kind);
   for (auto& [file, how] : places) {
-    auto text = source.ReadSmall(file, deadline);
+    auto text = read_file(file);
     if (absl::IsNotFound(text.status())) continue;
     if (!text.ok()) return text.status();
     std::string hex = ChecksumIn(*text, name, how.digits);

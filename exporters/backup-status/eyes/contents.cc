@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/dumps/signatures.h"
 #include "exporters/backup-status/eyes/custom_dump.h"
 #include "exporters/backup-status/eyes/kinds.h"
 #include "exporters/backup-status/eyes/manifests.h"
@@ -158,6 +159,11 @@ Finding ContentsCheck::JudgePlain() {
   Finding is = KindOf(name_, dump_.head(), wanted_);
   is.contents_bytes = bytes_;
   return is;
+}
+
+bool ContentsCheck::IsOpaque() const {
+  return dump_.head().size() == kFormatHeadBytes && !dump_.IsDump() && !dump_.has_only_zeros() &&
+         KindOf(name_, dump_.head(), wanted_).state == FileState::kNotCheckable;
 }
 
 Payload ContentsCheck::payload() const {

@@ -20,6 +20,8 @@ class ContentsCheck {
   bool Add(std::string_view piece);
   Finding Finish();
 
+  // Whether its beginning shows that none of its bytes can be checked, as with an encrypted file.
+  bool IsOpaque() const;
   Payload payload() const;
   bool has_only_globals() const;  // It is a dump of roles and tablespaces.
   // The time in the header of a custom-format dump or of a table of contents.

@@ -22,6 +22,7 @@ void ContentsEye::Start(const Task& task) {
   const bool is_named = files.contents == Contents::kAuto && !files.names.takes_any();
   ReadOptions options{is_named ? Contents::kNamed : files.contents, max_rate_};
   options.on_progress = [result] { result->progress = Clock::now(); };
+  if (places.front().source.s3) options.download = RetryPolicy();
   for (std::size_t copy = 1; copy < places.size(); ++copy)
     if (auto& s3 = places[copy].source.s3) options.part_sizes.insert(s3->part_bytes);
   current_ = Read{turn_, task.file, places.front().source, Clock::now(), result};
@@ -47,7 +48,10 @@ bool ContentsEye::StartNext() {
       return true;
     }
     if (stalled->read.idle() < timeouts_.report) continue;
-    const std::string note = "reading " + stalled->read.file.name + " does not return; a network mount may be hanging";
+    const std::string& name = stalled->read.file.name;
+    const std::string note = stalled->read.source.s3
+                                 ? "the download of " + name + " is interrupted, and waits to resume"
+                                 : "reading " + name + " does not return; a network mount may be hanging";
     const Finding finding{FileState::kUnreadable, 0, {}, note};
     clients_[turn_].board->Post({{"contents", Clock::now(), Clock::now()}, ContentsLook{task->file, finding}});
   }

@@ -33,7 +33,7 @@ class QuietThread {
 //
 // A read from a hanging mount never returns and cannot be cancelled. When a read stops making progress, its thread is
 // set aside and another one serves the other backups. The affected backup gets no second thread, and its files are
-// reported as unreadable until the read returns.
+// reported as unreadable until the read returns. The same holds for a download that waits for S3 to recover.
 class ContentsEye : public Collector {
  public:
   static constexpr Duration kLookAtMost = std::chrono::seconds(10);

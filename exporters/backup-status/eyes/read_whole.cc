@@ -20,6 +20,18 @@ namespace {
 
 constexpr std::size_t kPieceBytes = 256 << 10, kMaxTocFileBytes = 64 << 20;
 constexpr Duration kPieceAtMost = 30s, kListPartsTimeout = 2min;
+constexpr double kMuchBytes = 1 << 20;
+
+// A response that was cut off is DataLoss. Temporary keys may expire during a download, and are then renewed.
+bool MayPass(const absl::Status& error) {
+  return absl::IsUnavailable(error) || absl::IsDeadlineExceeded(error) || absl::IsResourceExhausted(error) ||
+         absl::IsInternal(error) || absl::IsDataLoss(error) || absl::IsUnauthenticated(error);
+}
+
+void PauseUnlessStopped(Duration pause, const std::atomic<bool>& stop) {
+  const Deadline end = Deadline::In(pause);
+  while (!stop && !end.Over()) end.AtMost(100ms).Sleep();
+}
 
 using Parts = std::map<std::string, BackupFile>;
 
@@ -127,11 +139,31 @@ Finding UnreadableFinding(const absl::Status& why) {
 FileReader::FileReader(Source& source, const ReadOptions& options, const std::atomic<bool>& stop)
     : source_(source), options_(options), stop_(stop), buffer_(kPieceBytes) {}
 
+bool FileReader::HasDownloadedMuch() const { return options_.download && bytes_ >= kMuchBytes; }
+
+template <class Request>
+auto FileReader::WithRetries(const Request& request) {
+  auto result = request(Deadline::In(kPieceAtMost));
+  if (!options_.download) return result;
+  const RetryPolicy& policy = *options_.download;
+  const Instant failed_at = Clock::now();
+  const Deadline give_up = Deadline::In(HasDownloadedMuch() ? policy.under_way : policy.at_start);
+  Duration pause = policy.first_pause;
+  while (MayPass(result.status()) && pause < give_up.Left()) {
+    PauseUnlessStopped(pause, stop_);
+    result = stop_ ? absl::AbortedError("") : request(Deadline::In(kPieceAtMost));
+    pause = std::min(2 * pause, policy.longest_pause);
+  }
+  begin_ += Clock::now() - failed_at;  // The rate limit gives no credit for the wait.
+  return result;
+}
+
 absl::Status FileReader::Read(const BackupFile& file, const std::function<bool(std::string_view)>& to) {
   bool more = true;
   for (std::int64_t offset = 0; more && offset < file.bytes;) {
     if (stop_) return absl::AbortedError("");
-    auto got = source_.Read(file, offset, buffer_.data(), buffer_.size(), Deadline::In(kPieceAtMost));
+    auto got = WithRetries(
+        [&](const Deadline& deadline) { return source_.Read(file, offset, buffer_.data(), buffer_.size(), deadline); });
     if (absl::IsNotFound(got.status())) return absl::AbortedError("");
     if (!got.ok()) return got.status();
     if (*got == 0) return absl::DataLossError(file.name + ": is shorter than its listed size");
@@ -147,7 +179,10 @@ absl::Status FileReader::Read(const BackupFile& file, const std::function<bool(s
 absl::StatusOr<Finding> FileReader::Check(const std::string& name, const std::vector<BackupFile>& pieces,
                                           MemberVisitor visitor) {
   ContentsCheck check(name, options_.wanted, 0, std::move(visitor));
-  auto written = FindChecksum(source_, name, Deadline::In(kPieceAtMost));
+  auto written = FindChecksum(name, [&](const std::string& file) {
+    return WithRetries([&](const Deadline& deadline) { return source_.ReadSmall(file, deadline); });
+  });
+  if (absl::IsAborted(written.status())) return written.status();
   if (!written.ok()) {
     Finding finding = UnreadableFinding(written.status());
     if (absl::IsDataLoss(written.status())) finding.kind = FindingKind::kBadChecksumFile;
@@ -157,14 +192,18 @@ absl::StatusOr<Finding> FileReader::Check(const std::string& name, const std::ve
   if (*written) digest.emplace((*written)->kind);
   std::optional<Etags> etags;
   if (!options_.part_sizes.empty() && pieces.size() == 1) etags.emplace(options_.part_sizes);
+  bool wants_more = true;
   for (const BackupFile& part : pieces) {
     const absl::Status read = Read(part, [&](std::string_view piece) {
       if (digest) digest->Add(piece);
       if (etags) etags->Add(piece);
+      const bool is_undecided = check.Add(piece) && !(options_.download && check.IsOpaque());
       // The checksums need every byte, even if the contents have turned out to be opaque.
-      return check.Add(piece) || digest || etags;
+      wants_more = is_undecided || digest || etags;
+      return wants_more;
     });
     if (!read.ok()) return read;
+    if (!wants_more) break;
   }
   Finding finding = check.Finish();
   const bool may_be_good = !IsBroken(finding.state) && !IsPending(finding.state);
@@ -180,5 +219,7 @@ std::optional<Finding> ReadWhole(Source& source, const BackupFile& file, const R
   FileReader reader(source, options, stop);
   const absl::StatusOr<Finding> found = ReadBackupFile(file, reader);
   if (absl::IsAborted(found.status())) return std::nullopt;
-  return found.ok() ? *found : UnreadableFinding(found.status());
+  Finding finding = found.ok() ? *found : UnreadableFinding(found.status());
+  finding.has_wasted_download = finding.state == FileState::kUnreadable && reader.HasDownloadedMuch();
+  return finding;
 }

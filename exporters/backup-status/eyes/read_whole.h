@@ -10,11 +10,21 @@
 #include "exporters/backup-status/eyes/source.h"
 #include "exporters/backup-status/file_state.h"
 
+// How long a failed request to S3 is repeated. The checks cannot save their progress, so a download that gives up must
+// begin again at its first byte.
+struct RetryPolicy {
+  Duration first_pause = std::chrono::milliseconds(100);
+  Duration longest_pause = std::chrono::seconds(30);
+  Duration at_start = std::chrono::seconds(8);  // While there is little to lose.
+  Duration under_way = std::chrono::hours(1);
+};
+
 struct ReadOptions {
   Contents wanted = Contents::kAuto;
   double max_rate = 1e12;               // In bytes per second.
   std::set<std::int64_t> part_sizes{};  // Of the copies in S3. ETags are computed only if there are any.
   std::function<void()> on_progress = [] {};
+  std::optional<RetryPolicy> download{};  // Set if the source is remote.
 };
 
 // Reads the files of one backup, one after another and within the rate limit. Its methods return Aborted if a file
@@ -30,12 +40,17 @@ class FileReader {
 
   Source& source() { return source_; }
   const ReadOptions& options() const { return options_; }
+  bool HasDownloadedMuch() const;
 
  private:
+  // Returns the result of request(deadline), which a download repeats after a failure that may pass.
+  template <class Request>
+  auto WithRetries(const Request& request);
+
   Source& source_;
   const ReadOptions& options_;
   const std::atomic<bool>& stop_;
-  const Instant begin_ = Clock::now();
+  Instant begin_ = Clock::now();
   double bytes_ = 0;
   std::vector<char> buffer_;
 };

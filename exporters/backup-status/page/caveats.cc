@@ -1,5 +1,6 @@
 #include "common/system/internal_error.h"
 #include "common/text/quantity.h"
+#include "common/verdict/words.h"
 #include "exporters/backup-status/layouts.h"
 #include "exporters/backup-status/page/page.h"
 #include "exporters/backup-status/verdict/known_files.h"
@@ -79,4 +80,24 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
                            ". Neither that file nor a usable .backup file in the archive reveals its first segment.",
                        "the start of the WAL archive cannot be checked"});
   return caveats;
+}
+
+std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now) {
+  constexpr std::size_t kMonthMinutes = 43'200;
+  constexpr double kMonthSeconds = 60.0 * kMonthMinutes;
+  const double bytes = backup.download_bytes_per_run;
+  if (bytes == 0) return "";
+  std::string volume = BytesInWords(bytes) + " from S3 for each run";
+  if (const Schedule& schedule = backup.options.schedule; schedule.given()) {
+    const double runs = schedule.cron
+                            ? static_cast<double>(schedule.cron
+                                                      ->Between(now.unix_seconds - kMonthSeconds, now.unix_seconds,
+                                                                schedule.zone, kMonthMinutes)
+                                                      .size())
+                            : kMonthSeconds / schedule.every_seconds;
+    volume += ", or " + BytesInWords(runs * bytes) + " in 30 days";
+  }
+  const bool is_barman = IsMetadataFile(LastOf(backup.places.at(0).listing->files).name);
+  return "Verifying " + backup.options.name + " downloads up to " + volume +
+         ". To do without that check, set `files: {contents: " + (is_barman ? "metadata" : "unread") + "}`.";
 }

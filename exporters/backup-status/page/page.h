@@ -40,6 +40,8 @@ struct Caveat {
   std::string log_message{};  // The same for all caveats of a kind. Empty if it is logged elsewhere.
 };
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
+// States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
+std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
 
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);

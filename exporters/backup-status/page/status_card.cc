@@ -185,7 +185,7 @@ std::optional<ReportCard> UnreadableCard(const BackupSnapshot& backup, const Now
   const FileRecord& file = backup.last_run->file;
   ReportCard card{Grade::kUnknown,
                   "It is unknown whether " + backup.options.name + " could be restored",
-                  "The exporter could not verify " + file.file.name + ". It tries again every ten minutes.",
+                  "The exporter could not verify " + file.file.name + ", and will try again.",
                   {{"Why", NoteOf(file)}},
                   "BackupUnreadable"};
   if (file.kind == FindingKind::kNeedsArchive) {

@@ -186,6 +186,8 @@ Report BackupsPage::Describe(const Now& now) {
     const auto [snapshot, history] =
         board->With([&](const Backup& backup) { return std::pair(backup.Snapshot(now), backup.History()); });
     backups.push_back({snapshot, StatusCardOf(snapshot, now)});
+    if (const std::string notice = DownloadNoticeOf(snapshot, now); !notice.empty())
+      report.unmet_objectives.push_back(notice);
     const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;
     for (Story& event : EventsOf(history)) {
       const bool is_failure =

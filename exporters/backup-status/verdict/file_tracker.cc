@@ -1,10 +1,13 @@
 #include "exporters/backup-status/verdict/file_tracker.h"
 
+#include <algorithm>
+
 using namespace std::chrono_literals;
 
 namespace {
 
 constexpr Duration kRetryUnreadable = 10min;
+constexpr int kMaxDoublings = 7;  // Each wasted download doubles that wait, up to 21 hours.
 constexpr Duration kRetryUnfinished = 30s;
 constexpr double kMaxClockSkewSeconds = 300;
 
@@ -25,7 +28,8 @@ void FileTracker::Configure(const FilesOptions& options) {
 
 bool FileTracker::Observe(const BackupFile& file, const Finding& finding, const Now& now) {
   if (finding.state == FileState::kUnreadable || finding.state == FileState::kWriting) {
-    attempts_[file.name] = {file.version, finding, now.at};
+    const int wasted_before = FailedAttempt(file) != nullptr ? attempts_.at(file.name).wasted_downloads : 0;
+    attempts_[file.name] = {file.version, finding, now.at, wasted_before + finding.has_wasted_download};
     return false;
   }
   if (MayStillGrow(file, finding) && !IsSettled(file, now)) {
@@ -68,8 +72,10 @@ bool FileTracker::IsDue(const BackupFile& file, const RunReport* run, const Now&
   const FileState state = StateOfUnknown(file, run, now);
   if (state == FileState::kUnchecked) return true;
   if (FailedAttempt(file) == nullptr) return false;
-  const Duration waited = now.at - attempts_.at(file.name).at;
-  if (state == FileState::kUnreadable) return waited > kRetryUnreadable;
+  const Attempt& attempt = attempts_.at(file.name);
+  const Duration waited = now.at - attempt.at;
+  if (state == FileState::kUnreadable)
+    return waited > kRetryUnreadable * (1 << std::min(attempt.wasted_downloads, kMaxDoublings));
   return waited >= kRetryUnfinished && IsSettled(file, now) && !(run != nullptr && run->running());
 }
 

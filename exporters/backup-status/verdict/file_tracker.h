@@ -32,6 +32,7 @@ class FileTracker {
     std::string version;
     Finding finding;
     Instant at;
+    int wasted_downloads = 0;
   };
   bool IsSettled(const BackupFile& file, const Now& now) const;
 

@@ -62,7 +62,7 @@ void MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options) {
     if (!item.IsPresumedGood() || item.file->name.empty() || !item.file->has_known_size()) continue;
     if (item.finding != nullptr && !item.finding->parent.empty()) continue;  // An incremental backup may have any size.
     std::vector<const Item*>& earlier = groups[item.size_group];
-    if (IsTooSmall(item, earlier, options)) item.state = FileState::kTooSmall;
+    if (!item.is_not_downloaded && IsTooSmall(item, earlier, options)) item.state = FileState::kTooSmall;
     if (earlier.size() == kSizesCompared) earlier.erase(earlier.begin());
     earlier.push_back(&item);
   }
@@ -171,6 +171,7 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
   if (options.wal) MarkBackupsThatAwaitWal(items, now.unix_seconds - Seconds(options.wal->grace));
   LinkIncrementalBackups(items);
   DateTheData(items, options);
+  MarkFilesNotDownloaded(items, options);
   MarkSmallFiles(items, options.files);
   return inventory;
 }

@@ -31,9 +31,10 @@ struct Item {
   bool has_old_data = false;         // It is a fresh copy of old data, and does not count as a run.
   bool is_dated_by_standby = false;  // `data_at` is the last checkpoint that a standby had replayed.
   bool may_have_old_data = false;    // That is too old, but the primary may have been quiet since.
+  bool is_not_downloaded = false;    // It is unchecked, and stays so while later backups decide the verdict.
 
   // Whether it counts as a backup in the checks that need no contents: schedule, size, copies and retention.
-  bool IsPresumedGood() const { return state == FileState::kValid || IsUnknown(state); }
+  bool IsPresumedGood() const { return state == FileState::kValid || IsUnknown(state) || is_not_downloaded; }
   bool IsRestorableFrom(PlaceSet from) const {
     return state == FileState::kValid && !lacks_wal && !has_unseen_wal && !is_of_earlier_cluster &&
            (places & from).any();

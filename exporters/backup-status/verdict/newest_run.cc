@@ -6,16 +6,6 @@
 
 namespace {
 
-// The start of the previous run: that of the previous file in the series of `newest`, but at most one interval ago.
-double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule) {
-  double start = -std::numeric_limits<double>::infinity();
-  for (const Item& item : items)
-    if (item.series == newest.series && item.file->start < newest.file->start) start = item.file->start;
-  if (!schedule.given()) return start;
-  const double next = DueAfter(schedule, newest.file->start);
-  return std::max(start, newest.file->start - (DueAfter(schedule, next) - next));
-}
-
 // Databases are dumped one after another, so each may take as long after the scheduled time as it did before.
 bool IsOverdue(const BackupFile& last, const Schedule& schedule, double now) {
   const double delay = last.modified - TimeOf(schedule, last.start);
@@ -36,6 +26,15 @@ bool CameWithEveryRun(const std::vector<const Item*>& backups, const Schedule& s
 
 }  // namespace
 
+double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule) {
+  double start = -std::numeric_limits<double>::infinity();
+  for (const Item& item : items)
+    if (item.series == newest.series && item.file->start < newest.file->start) start = item.file->start;
+  if (!schedule.given()) return start;
+  const double next = DueAfter(schedule, newest.file->start);
+  return std::max(start, newest.file->start - (DueAfter(schedule, next) - next));
+}
+
 NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& options, bool is_listed, double now)
     : items_(items) {
   for (const Item& item : items) {
@@ -54,6 +53,10 @@ NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& option
   for (auto& [series, item] : last_of_series) files_.push_back(item);
   if (options.schedule.given()) FindMissingDatabase(options, now);
   FindRequiredBackups();
+}
+
+bool NewestRun::Includes(const Item& item) const {
+  return !checked_.empty() && item.file->start > previous_start_ && &item <= checked_.back();
 }
 
 // A name that has never occurred before may be a one-off, such as a manual dump, unless this is the first run.

@@ -122,6 +122,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
                   std::optional<double> watched_since, const Now& now, BackupSnapshot& snapshot) {
   const Item* newest_listed = nullptr;
   const Item* newest_valid = nullptr;
+  bool older_may_be_valid = sources.primary() != nullptr && sources.primary()->omitted > 0;
   for (const Item& item : items) {
     if (item.state != FileState::kWriting)
       snapshot.last_file_at = std::max(snapshot.last_file_at, std::optional(item.file->modified));
@@ -129,7 +130,8 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
     if (!item.places[0]) continue;
     newest_listed = &item;
     const bool is_oldest_valid = item.state == FileState::kValid && !snapshot.oldest_valid_at;
-    if (is_oldest_valid && snapshot.places[0].listing->omitted == 0) snapshot.oldest_valid_at = item.file->start;
+    if (is_oldest_valid && !older_may_be_valid) snapshot.oldest_valid_at = item.file->start;
+    older_may_be_valid |= item.is_not_downloaded;
   }
   if (newest_valid != nullptr) {
     snapshot.last_valid = newest_valid->Record();
@@ -146,6 +148,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   if (newest_listed != nullptr) {
     snapshot.newest_state = NewestState(*newest_listed, by_files);
     snapshot.next_run_bytes = run.NextRunBytes();
+    snapshot.download_bytes_per_run = DownloadBytesPerRun(items, snapshot.options);
     if (newest_listed->file->has_known_size()) snapshot.newest_bytes = newest_listed->file->bytes;
     snapshot.old_data = OldDataOf(*newest_listed);
   }

@@ -109,6 +109,7 @@ struct BackupSnapshot {
   std::optional<double> oldest_valid_at;
   std::optional<double> retained_seconds;
   std::optional<double> next_run_bytes;
+  double download_bytes_per_run = 0;
 
   Recovery recovery;
   std::optional<NeededWal> lacked_wal;  // Set if the newest backup is intact, but the archive lacks its WAL.

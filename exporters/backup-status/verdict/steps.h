@@ -2,6 +2,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "exporters/backup-status/listing.h"
@@ -41,6 +42,9 @@ CopyCounts MatchCopies(std::vector<Item>& items, std::size_t place, const PlaceO
 std::vector<const BackupFile*> FilesWithoutEtag(const Listing& originals, const KnownFiles& known,
                                                 const Listing& copies, std::int64_t part_bytes);
 
+// The start of the previous run: that of the previous file in the series of `newest`, but at most one interval ago.
+double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule);
+
 // The files of the newest run that has been checked. A run may write one file for each database, and is good only if
 // all of them are.
 class NewestRun {
@@ -54,6 +58,10 @@ class NewestRun {
   std::optional<double> RecoveryPoint(PlaceSet from) const;
   // The space that the next run may need: for each file, a tenth more than the largest of its last three.
   std::optional<double> NextRunBytes() const;
+  // Whether the file, which may be unchecked, began after the previous run and not after this run's newest checked one.
+  bool Includes(const Item& item) const;
+  // For each database that a restore needs, its backups.
+  const std::vector<std::vector<const Item*>>& required() const { return required_; }
   const std::vector<std::string>& not_renewed() const { return not_renewed_; }
   const std::vector<std::string>& retired_but_current() const { return retired_but_current_; }
 
@@ -71,8 +79,17 @@ class NewestRun {
   const Item* missing_ = nullptr;  // The last backup of a database that runs no longer include.
   std::vector<std::string> not_renewed_;
   std::vector<std::string> retired_but_current_;
-  std::vector<std::vector<const Item*>> required_;  // For each database that a restore needs, its backups.
+  std::vector<std::vector<const Item*>> required_;
 };
+
+// Whether checking this file of the primary place means downloading all its data.
+bool NeedsDownload(const BackupFile& file, const BackupOptions& options);
+// Sets Item::is_not_downloaded.
+void MarkFilesNotDownloaded(std::vector<Item>& items, const BackupOptions& options);
+// Returns the files whose contents can change the verdict now. Their findings may make earlier files matter.
+std::unordered_set<const BackupFile*> FilesWorthDownloading(const std::vector<Item>& items, const NewestRun& run);
+// Estimates from the newest files how much is downloaded for each run.
+double DownloadBytesPerRun(const std::vector<Item>& items, const BackupOptions& options);
 
 // Fills in the result of the last run, the state of the newest file and the punctuality, from files, pgBackRest and the
 // run's own report. No run counts as missed before `watched_since`.

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "common/system/state_files.h"
-#include "exporters/backup-status/verdict/inventory.h"
 #include "exporters/backup-status/verdict/steps.h"
 
 Backup::Backup(BackupOptions options) { Configure(std::move(options)); }
@@ -74,6 +73,16 @@ void Backup::RequestSaveIfDue(const Now& now) {
   ++saved_revision_;
 }
 
+void Backup::RemoveNeedlessDownloads(std::vector<const BackupFile*>& files, const Now& now) const {
+  auto is_download = [&](const BackupFile* file) { return NeedsDownload(*file, options_); };
+  if (std::none_of(files.begin(), files.end(), is_download)) return;
+  std::vector<PlaceSnapshot> places;
+  const Inventory inventory = JudgeFiles(now, places);
+  const auto wanted =
+      FilesWorthDownloading(inventory.items, NewestRun(inventory.items, options_, true, now.unix_seconds));
+  std::erase_if(files, [&](const BackupFile* file) { return is_download(file) && !wanted.contains(file); });
+}
+
 std::vector<const BackupFile*> Backup::FilesToRead(const Now& now) const {
   const Listing* listing = sources_.primary();
   if (listing == nullptr) return {};
@@ -86,12 +95,15 @@ std::vector<const BackupFile*> Backup::FilesToRead(const Now& now) const {
   }
   auto has_failed = [&](const BackupFile* file) { return files_.FailedAttempt(*file) != nullptr; };
   std::erase_if(again, has_failed);
+  RemoveNeedlessDownloads(due, now);
+  RemoveNeedlessDownloads(again, now);
   for (std::size_t i = 1; i < options_.places.size() && due.empty() && again.empty(); ++i) {
     const auto& s3 = options_.places[i].source.s3;
     const auto copies = sources_.places[i].Last();
     if (!s3 || !copies || options_.files.contents == Contents::kUnread) continue;
     again = FilesWithoutEtag(*listing, files_.known(), *copies, s3->part_bytes);
     std::erase_if(again, has_failed);
+    RemoveNeedlessDownloads(again, now);
   }
   return due.empty() ? again : due;
 }
@@ -104,6 +116,22 @@ std::optional<BackupFile> Backup::NextToRead(const Now& now) {
   return read_queue_.empty() ? std::nullopt : std::optional(*read_queue_.back());
 }
 
+Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places) const {
+  for (auto& place : sources_.places) places.push_back({place.Health(now), place.read_at(), place.Current(now)});
+  const bool primary_is_current = !places.empty() && places[0].listing;
+  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, sources_.Run(now), now);
+  std::vector<Item>& items = inventory.items;
+  for (Item& item : items) item.places[0] = item.listed && primary_is_current;
+  for (std::size_t i = 1; i < places.size(); ++i) {
+    if (!places[i].listing) continue;
+    const CopyCounts counts = MatchCopies(items, i, options_.places[i], *places[i].listing, now.unix_seconds);
+    if (primary_is_current) places[i].copies = counts;
+  }
+  MarkUnusableBackups(items, options_, sources_);
+  DateStandbyBackups(items, options_, sources_.wal.Last().get());
+  return inventory;
+}
+
 BackupSnapshot Backup::Snapshot(const Now& now) const {
   BackupSnapshot snapshot;
   snapshot.options = options_;
@@ -112,26 +140,14 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
   snapshot.pgbackrest = sources_.pgbackrest.Current(now);
   snapshot.wal_health = sources_.wal.Health(now);
   if (sources_.wal.Current(now)) snapshot.wal_server_health = SourceHealth{sources_.wal_server};
-  for (auto& place : sources_.places)
-    snapshot.places.push_back({place.Health(now), place.read_at(), place.Current(now)});
+  const Inventory inventory = JudgeFiles(now, snapshot.places);
+  const std::vector<Item>& items = inventory.items;
 
   const bool primary_is_current = !snapshot.places.empty() && snapshot.places[0].listing;
   if (primary_is_current) snapshot.unsaved_files = files_.known().CountUnsaved(*snapshot.places[0].listing);
   // An expired listing shows nothing about later runs, so no database becomes overdue in it.
   const double seen_until =
       primary_is_current || !sources_.primary() ? now.unix_seconds : *snapshot.places[0].listed_at;
-  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, sources_.Run(now), now);
-  std::vector<Item>& items = inventory.items;
-  for (Item& item : items) item.places[0] = item.listed && primary_is_current;
-  for (std::size_t i = 1; i < snapshot.places.size(); ++i) {
-    PlaceSnapshot& place = snapshot.places[i];
-    if (!place.listing) continue;
-    const CopyCounts counts = MatchCopies(items, i, options_.places[i], *place.listing, now.unix_seconds);
-    if (primary_is_current) place.copies = counts;
-  }
-  MarkUnusableBackups(items, options_, sources_);
-  DateStandbyBackups(items, options_, sources_.wal.Last().get());
-
   const NewestRun run(items, options_, sources_.primary() != nullptr, seen_until);
   EvaluateRuns(items, run, sources_, watched_since_, now, snapshot);
   EvaluateRecovery(items, run, sources_, watched_since_, now, snapshot);

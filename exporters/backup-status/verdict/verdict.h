@@ -6,6 +6,7 @@
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/evidence.h"
 #include "exporters/backup-status/verdict/file_tracker.h"
+#include "exporters/backup-status/verdict/inventory.h"
 #include "exporters/backup-status/verdict/snapshot.h"
 #include "exporters/backup-status/verdict/sources.h"
 
@@ -31,6 +32,7 @@ class Backup {
   BackupSnapshot Snapshot(const Now& now) const;
   BackupHistory History() const;
   // Returns the file of the primary place that should be read next. New files come first, the newest of them first.
+  // From S3 it takes only those that matter (downloads.cc).
   std::optional<BackupFile> NextToRead(const Now& now);
 
   std::string Save(const Now& now) const;
@@ -48,6 +50,9 @@ class Backup {
   void ObserveContents(const ContentsLook& look, const Now& end);
   void RequestSaveIfDue(const Now& now);
   std::vector<const BackupFile*> FilesToRead(const Now& now) const;
+  void RemoveNeedlessDownloads(std::vector<const BackupFile*>& files, const Now& now) const;
+  // Runs the steps that concern single files, and fills in `places`.
+  Inventory JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places) const;
 
   BackupOptions options_;
   Sources sources_;

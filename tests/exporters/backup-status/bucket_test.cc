@@ -8,6 +8,7 @@
 #include "exporters/backup-status/eyes/place_eye.h"
 #include "exporters/backup-status/eyes/read_whole.h"
 #include "exporters/backup-status/page/page.h"
+#include "tests/exporters/backup-status/archives.h"
 #include "tests/exporters/backup-status/dumps.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
@@ -351,6 +352,97 @@ TEST(Bucket, TestsTheRightToReadWithOneByte) {
   EXPECT_EQ(s3.peer_.connections(), 0) << "an empty object has no first byte";
   EXPECT_TRUE(try_to_read("open.gz", 7).ok());
   EXPECT_TRUE(absl::IsPermissionDenied(try_to_read("closed.gz", 7)));
+}
+
+// Serves one object in small pieces. `spoil_` may replace a response.
+class DownloadTest : public testing::Test {
+ protected:
+  static constexpr std::size_t kPiece = 4096;
+
+  std::optional<Finding> Download(const std::string& name, std::string contents) {
+    FakeS3 s3([&](const std::string& request) {
+      std::size_t first = 0, last = 0;
+      sscanf(request.c_str() + request.find("Range: "), "Range: bytes=%zu-%zu", &first, &last);
+      std::string reply = Reply("404 Not Found", "<Error><Code>NoSuchKey</Code></Error>");
+      if (Has(request, name + " ")) reply = Reply("206 Partial Content", contents.substr(first, last - first + 1));
+      if (Has(request, name + ".md5 ") && !checksum_.empty()) reply = Reply("200 OK", checksum_);
+      spoil_(first / kPiece, reply);
+      sent_bytes_ += reply.size();
+      return reply;
+    });
+    Bucket bucket(s3.Options(), *FileNames::Parse("*"), kPiece);
+    return ReadWhole(bucket, {name, std::ssize(contents), 1, 1, "e1"}, {.download = retries_}, stop_);
+  }
+  static std::string DumpOf(std::size_t pieces) {
+    return Dump() + std::string(pieces * kPiece - 2 * Dump().size(), '\n') + Dump();
+  }
+
+  RetryPolicy retries_{.first_pause = 1ms, .longest_pause = 2ms};
+  std::function<void(std::size_t piece, std::string& reply)> spoil_ = [](std::size_t, std::string&) {};
+  std::string checksum_;
+  std::size_t sent_bytes_ = 0;
+  std::atomic<bool> stop_ = false;
+};
+
+TEST_F(DownloadTest, AThousandPiecesAreVerifiedAlthoughOneRequestInAHundredFails) {
+  std::size_t requests = 0, failures = 0;
+  spoil_ = [&](std::size_t, std::string& reply) {
+    if (requests++ % 100 != 0) return;
+    const std::string faults[] = {
+        Reply("503 Slow Down", "<Error><Code>SlowDown</Code></Error>"), Reply("502 Bad Gateway", "<html>"),
+        Reply("400 Bad Request", "<Error><Code>ExpiredToken</Code></Error>"), reply.substr(0, reply.size() - 1), ""};
+    reply = faults[failures++ % std::size(faults)];
+  };
+  EXPECT_EQ(Download("a.sql", DumpOf(1000)).value().state, FileState::kValid);
+  EXPECT_GE(failures, 10u);
+  EXPECT_LE(sent_bytes_, 1100 * kPiece);
+  std::cout << "downloaded " << static_cast<double>(sent_bytes_) / (1000 * kPiece) << " times the size\n";
+}
+
+TEST_F(DownloadTest, ResumesAfterAnOutage) {
+  retries_.at_start = 0s;
+  int failures = 0;
+  spoil_ = [&](std::size_t piece, std::string& reply) {
+    if (piece == 290 && ++failures < 50) reply.clear();
+  };
+  EXPECT_EQ(Download("a.sql", DumpOf(300)).value().state, FileState::kValid);
+  EXPECT_LE(sent_bytes_, 330 * kPiece);
+}
+
+TEST_F(DownloadTest, ALastingErrorEndsIt) {
+  retries_.under_way = 20ms;
+  spoil_ = [](std::size_t piece, std::string& reply) {
+    if (piece == 290) reply = Reply("500 Oops", "");
+  };
+  const Finding finding = Download("a.sql", DumpOf(300)).value();
+  EXPECT_EQ(finding.note, "bucket backups: HTTP 500");
+  EXPECT_TRUE(finding.has_wasted_download);
+}
+
+TEST_F(DownloadTest, AShutdownEndsTheRetries) {
+  spoil_ = [&](std::size_t, std::string& reply) {
+    stop_ = true;
+    reply.clear();
+  };
+  EXPECT_FALSE(Download("a.sql", Dump()));
+}
+
+TEST_F(DownloadTest, AnEncryptedFileIsDownloadedOnlyForItsChecksum) {
+  EXPECT_EQ(Download("a.age", Encrypted(100 * kPiece)).value().kind, FindingKind::kEncrypted);
+  EXPECT_LT(sent_bytes_, 20 * kPiece);
+  checksum_ = std::string(32, '0');
+  EXPECT_EQ(Download("a.age", Encrypted(100 * kPiece)).value().state, FileState::kChecksumMismatch);
+  EXPECT_GT(sent_bytes_, 100 * kPiece);
+}
+
+TEST(Bucket, AReplacedObjectIsNotReadFromTheCache) {
+  FakeS3 s3([](const std::string& request) { return Reply("200 OK", Has(request, "\"old\"") ? "old" : "new"); });
+  Bucket bucket = s3.Open();
+  for (const std::string version : {"old", "new"}) {
+    std::string text(3, ' ');
+    EXPECT_TRUE(bucket.Read({"manifest", 3, 1, 1, version}, 0, text.data(), 3, Deadline::In(20s)).ok());
+    EXPECT_EQ(text, version);
+  }
 }
 
 }  // namespace bucket_test
