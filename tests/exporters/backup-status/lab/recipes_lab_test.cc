@@ -263,7 +263,7 @@ TEST_F(BackupRecipesLab, ResticAndBorgRecipesWork) {
   Shell(with + "restic init -q && borg init -e repokey");
   const auto exporter = StartService("backups: [{name: restic}, {name: borg}]\n");
   for (std::string tool : {"restic", "borg"}) {
-    const std::string command = Replaced(Replaced(recipes_.at(tool).command, "/usr/local/bin", SOURCE_DIR "/packaging"),
+    const std::string command = Replaced(Replaced(recipes_.at(tool).command, "/usr/bin", SOURCE_DIR "/packaging"),
                                          " orders -- ", " " + tool + " -- ");
     for (bool works : {true, false}) {
       Shell(with + (works ? command : Replaced(command, "pg_dump orders", "pg_dump absent") + " || true"));
