@@ -136,6 +136,7 @@ std::vector<std::string> RestoreArguments(const Workspace& workspace, const std:
 }
 
 // archive-get reads pg_control to find the archive, but cannot enter the data folder once that is the server's.
+// Since 2.51, it accepts a restored pg_control only beside a backup_label, which may be empty.
 absl::Status CopyControlFile(const Workspace& workspace) {
   const std::string original = workspace.data + "/global/pg_control";
   const auto contents = ReadFile(original, 1 << 16);
@@ -144,7 +145,7 @@ absl::Status CopyControlFile(const Workspace& workspace) {
   const std::string copy = folder + "/pg_control";
   const bool copied = mkdir(folder.c_str(), 0700) == 0 &&
                       (std::ofstream(copy, std::ios::binary) << *contents).flush() && chmod(copy.c_str(), 0644) == 0 &&
-                      chmod(folder.c_str(), 0711) == 0;
+                      chmod(folder.c_str(), 0711) == 0 && std::ofstream(workspace.root + "/backup_label");
   return copied ? absl::OkStatus() : FileError("write", copy);
 }
 

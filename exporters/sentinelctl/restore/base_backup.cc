@@ -143,12 +143,13 @@ bool IsIncremental(const BaseBackup& backup) {
 }
 
 // The WAL leads from any base backup to the target, so an earlier one serves as well.
-std::optional<std::string> WhyPassedOver(const BaseBackup& backup, const std::optional<RecoveryTarget>& target) {
+std::optional<std::string> WhyPassedOver(const BaseBackup& backup, const std::optional<RecoveryTarget>& target,
+                                         bool has_archive) {
   const bool has_manifest = TypeOf(backup.path / "backup_manifest") == fs::file_type::regular;
   if (target && backup.finished_at > target->unix_seconds) return "it is newer than the target";
   if (!has_manifest && Now::Read().unix_seconds - backup.finished_at < kStillWritingSeconds)
     return "it may still be being written";
-  if (IsIncremental(backup)) return "it is incremental";
+  if (has_archive && IsIncremental(backup)) return "it is incremental, and is not tested";
   return std::nullopt;
 }
 
@@ -161,9 +162,10 @@ absl::StatusOr<BaseBackup> ChooseBaseBackup(const Options& options, const std::o
   });
   if (backups.empty()) return absl::NotFoundError("there is no base backup in " + options.base_backups);
   std::ranges::sort(backups, std::greater(), &BaseBackup::finished_at);
+  const bool has_archive = !options.wal.empty() || !options.restore_command.empty();
   // A copy may have reset all times, so the oldest backup is tried in any case.
   for (std::size_t i = 0; i + 1 < backups.size(); ++i) {
-    const auto reason = WhyPassedOver(backups[i], target);
+    const auto reason = WhyPassedOver(backups[i], target, has_archive);
     if (!reason) return backups[i];
     PrintProgress("passing over " + backups[i].path.string() + ": " + *reason);
   }
@@ -271,6 +273,10 @@ absl::Status CopyBaseBackup(const Options& options, const std::vector<std::strin
                             const Workspace& workspace, const std::optional<RecoveryTarget>& target) {
   const auto backup = ChooseBaseBackup(options, target);
   if (!backup.ok()) return backup.status();
+  if (IsIncremental(*backup))
+    return absl::FailedPreconditionError(
+        backup->path.string() +
+        " is incremental. The drill reaches its data only from a full backup with --wal or --restore-command");
   PrintProgress("restoring " + backup->path.string());
   for (const std::string& folder : {workspace.data, workspace.tablespaces})
     if (absl::Status created = workspace.CreateFolder(folder, std::nullopt); !created.ok()) return created;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/system/errors.h"
+#include "common/system/network_fault.h"
 #include "common/text/strings.h"
 #include "exporters/sentinelctl/restore/dump_policy.h"
 #include "exporters/sentinelctl/restore/dump_reader.h"
@@ -233,6 +234,19 @@ absl::Status CreateCluster(const Workspace& workspace, const std::string& progra
       .status();
 }
 
+// An older server rejects the syntax of a newer pg_dump, which says nothing about the dump.
+absl::Status WithVersions(const absl::Status& error, const Dump& dump, const std::string& programs) {
+  auto stream = DumpStream::Open(dump.sql);
+  const std::string head = stream.ok() ? stream->Read(kFormatHeadBytes).value_or("") : "";
+  const int of_dump = std::atoi(TextBetween(head, "-- Dumped by pg_dump version ", "\n").value_or("").c_str());
+  const int of_server = MajorVersionOf(programs);
+  const bool is_unknown_archive = error.message().find("unsupported version") != std::string::npos;
+  if (of_dump <= of_server && !is_unknown_archive) return error;
+  const std::string writer = of_dump > 0 ? "pg_dump " + std::to_string(of_dump) : "a newer pg_dump";
+  return Reworded(error, std::string(error.message()) + ". The dump is from " + writer +
+                             ", but the newest installed PostgreSQL is " + std::to_string(of_server));
+}
+
 std::optional<DataTime> TimeOfFiles(const std::vector<Dump>& dumps) {
   std::optional<DataTime> oldest;
   for (const Dump& dump : dumps)
@@ -267,7 +281,7 @@ absl::StatusOr<Restored> RestoreDumps(const Options& options, const std::vector<
     const int number = is_globals ? ++globals : ++databases;
     const std::string database =
         (is_globals ? "restored_globals" : kFirstDatabase) + (number == 1 ? "" : "_" + std::to_string(number));
-    if (absl::Status loaded = loader.Load(dump, database); !loaded.ok()) return loaded;
+    if (absl::Status loaded = loader.Load(dump, database); !loaded.ok()) return WithVersions(loaded, dump, *programs);
   }
   return Restored{.began = began, .default_database = kFirstDatabase, .newest_data = TimeOfFiles(*dumps)};
 }

@@ -56,6 +56,11 @@ absl::Status AnswerWalRequest(int socket, const ScratchServer::WalSource& wal_so
 
 }  // namespace
 
+int MajorVersionOf(const std::string& programs) {
+  const auto output = RunToEnd({.name = "initdb", .words = {programs + "/initdb", "--version"}});
+  return std::atoi(TextBetween(output.value_or("") + "\n", ") ", "\n").value_or("").c_str());
+}
+
 absl::StatusOr<std::string> FindServerPrograms(const std::string& version) {
   std::map<double, std::string> installed;
   std::error_code ignored;
@@ -64,9 +69,12 @@ absl::StatusOr<std::string> FindServerPrograms(const std::string& version) {
     if ((version.empty() || name == version) && std::filesystem::exists(entry.path() / "bin/initdb", ignored))
       installed[std::strtod(name.c_str(), nullptr)] = entry.path() / "bin";
   }
+  if (const auto initdb = FindProgram("initdb"); initdb.ok()) {
+    const std::string programs = std::filesystem::canonical(*initdb, ignored).parent_path();
+    const int major = MajorVersionOf(programs);
+    if (version.empty() || version == std::to_string(major)) installed.try_emplace(major, programs);
+  }
   if (!installed.empty()) return installed.rbegin()->second;
-  if (const auto initdb = FindProgram("initdb"); initdb.ok())
-    return std::filesystem::canonical(*initdb, ignored).parent_path().string();
   return absl::FailedPreconditionError("the server programs of PostgreSQL" + (version.empty() ? "" : " " + version) +
                                        " are not installed");
 }

@@ -12,6 +12,8 @@ namespace sentinelctl::restore {
 
 // Returns the folder with PostgreSQL's server programs of a major version, or of the newest one if `version` is empty.
 absl::StatusOr<std::string> FindServerPrograms(const std::string& version);
+// Returns the major version of the programs in that folder, or 0.
+int MajorVersionOf(const std::string& programs);
 
 // The scratch server. It runs in the sandbox, on the data folder of the workspace.
 class ScratchServer {

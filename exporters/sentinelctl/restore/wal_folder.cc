@@ -66,12 +66,20 @@ absl::StatusOr<WalArchive> OpenWalFolder(const Options& options, const std::vect
   auto listed = ListWalFolder(options.wal);
   if (!listed.ok()) return listed.status();
   const auto paths = std::make_shared<const WalPaths>(*std::move(listed));
-  const auto fetch = [&workspace, paths,
+  const auto fetch = [&workspace, paths, folder = options.wal,
                       decrypt = DecryptCommand(options, environment)](const std::string& name) -> absl::StatusOr<bool> {
     const auto found = paths->find(name);
     if (found == paths->end()) return false;
-    const absl::Status copied = CopyDecoded(workspace, decrypt, found->second, workspace.input + "/" + name);
-    if (!copied.ok()) return Named(found->second, copied);
+    std::string path = found->second;
+    absl::Status copied = CopyDecoded(workspace, decrypt, path, workspace.input + "/" + name);
+    // Since the listing, pg_receivewal may have completed the segment, or a job may have compressed or moved it.
+    if (!copied.ok())
+      if (const auto current = ListWalFolder(folder);
+          current.ok() && current->contains(name) && current->at(name) != path) {
+        path = current->at(name);
+        copied = CopyDecoded(workspace, decrypt, path, workspace.input + "/" + name);
+      }
+    if (!copied.ok()) return Named(path, copied);
     return true;
   };
   const auto newest_segments = [paths] {

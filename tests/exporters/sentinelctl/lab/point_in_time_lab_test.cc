@@ -121,6 +121,22 @@ TEST_F(PointInTimeLab, ABaseBackupAloneYieldsItsOwnRows) {
   EXPECT_THAT(ReportText(), HasSubstr("base_backup"));
 }
 
+TEST_F(PointInTimeLab, AnIncrementalBackupIsNotPassedOverWithoutAnArchive) {
+  const std::string script = "mkdir backups/2; echo base/1/INCREMENTAL.1259 >backups/2/backup_manifest";
+  EXPECT_THAT(DrillCopy("tar", script, "latest", {"--names", "*"}), Fails("backups/2 is incremental"));
+}
+
+// The decryption of an earlier segment stands for the moment at which pg_receivewal completes the last one.
+TEST_F(PointInTimeLab, ASegmentMayBeCompletedDuringTheDrill) {
+  const std::string earlier = "archive/" + Noted("segment-200");
+  const std::string last = dumps_ + "/archive/" + Noted("segment-301");
+  const Finished drill =
+      DrillCopy("tar", "mv " + earlier + "{,.enc}; mv " + last + "{,.partial}", "latest",
+                {"--wal", dumps_ + "/archive", "--decrypt", "mv " + last + ".partial " + last + " 2>/dev/null; cat"});
+  EXPECT_THAT(drill, Passes(Rows(301)));
+  EXPECT_TRUE(std::filesystem::exists(last));
+}
+
 TEST_F(PointInTimeLab, AQuietDatabasePasses) {
   const Finished drill = DrillCopy("tar", "", Time("quiet"));
   EXPECT_THAT(drill, Passes(Rows(301)));

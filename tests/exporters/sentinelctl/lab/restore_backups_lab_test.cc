@@ -241,4 +241,12 @@ TEST_F(RestoreDrillLab, RootReadsAsPostgresIfItIsDenied) {
   EXPECT_THAT(DrillDumps(), Passes(kAllOrders));
 }
 
+TEST_F(RestoreDrillLab, ADumpOfANewerVersionNamesBothVersions) {
+  MakeDumps(
+      R"(pg_dump -s postgres | sed 's/^-- Dumped by pg_dump version.*/-- Dumped by pg_dump version 99.1\nSELECT new syntax here;/' >a.sql
+touch -d '1 hour ago' a.sql)");
+  NoteProduction();
+  EXPECT_THAT(DrillDumps(), Fails("from pg_dump 99, but the newest installed PostgreSQL is "));
+}
+
 }  // namespace restore_backups_lab_test
