@@ -47,12 +47,15 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Independent of the schedule. A failed run is reported by BackupFailed instead.
+      # Independent of the schedule and of the past. BackupFailed and BackupNeverSucceeded take precedence.
       - alert: BackupNoneLeft
         expr: >-
           max by (namespace, env, environment, team, backup) (backup_restorable) == 0
-          and on (namespace, env, environment, team, backup) (
-            backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
+          unless (
+            time() - max by (namespace, env, environment, team, backup) (backup_deadline_timestamp_seconds) > 0
+            unless on (namespace, env, environment, team, backup) (
+              backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds
+            )
           )
           unless backup:last_run_success == 0
         for: 1m
@@ -65,8 +68,8 @@ groups:
         annotations:
           summary: "{{ $labels.backup }}: no valid backup is left in any place"
           description: >-
-            Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the WAL
-            that they need were deleted. If the database is lost now, its data cannot be restored.
+            No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
+            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNoneLeft.md{{ end }}
           dashboard_url: >-
@@ -145,8 +148,8 @@ groups:
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}segment is{{ else }}segments are{{ end }} missing from
             the WAL archive
           description: >-
-            Point-in-time recovery ends at the first gap, without an error. Find the missing segments, or make a new base
-            backup.
+            Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts
+            as a gap. The exporter's status page shows what is missing.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalGap.md{{ end }}
           dashboard_url: >-

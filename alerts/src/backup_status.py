@@ -43,17 +43,20 @@ RULES: list[Rule] = [
             be good. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW),
 
+    define("backup:first_overdue_seconds", """
+        time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
+        unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)"""),
     alert(
         "BackupNoneLeft", P1, for_="1m",
-        why="Independent of the schedule. A failed run is reported by BackupFailed instead.",
+        why="Independent of the schedule and of the past. BackupFailed and BackupNeverSucceeded take precedence.",
         expr="""
             max by (backup) (backup_restorable) == 0
-            and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
+            unless on (backup) backup:first_overdue_seconds
             unless on (backup) backup:last_run_success == 0""",
         summary="{{ $labels.backup }}: no valid backup is left in any place",
         description="""
-            Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the
-            WAL that they need were deleted. If the database is lost now, its data cannot be restored.""",
+            No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
+            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -72,10 +75,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupNeverSucceeded", P1, for_="1m",
-        expr="""
-            time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
-            unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)
-            unless on (backup) backup:last_run_success == 0""",
+        expr="backup:first_overdue_seconds unless on (backup) backup:last_run_success == 0",
         summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
         description="""
             The exporter has not found a single file that would restore. Often its configuration names the wrong
@@ -92,8 +92,8 @@ RULES: list[Rule] = [
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}segment is{{ else }}segments are{{ end }}
             missing from the WAL archive""",
         description="""
-            Point-in-time recovery ends at the first gap, without an error. Find the missing segments, or make a
-            new base backup.""",
+            Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not
+            follow counts as a gap. The exporter's status page shows what is missing.""",
         dashboard=OVERVIEW),
 
     alert(

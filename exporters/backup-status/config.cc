@@ -169,6 +169,8 @@ PgbackrestOptions ReadPgbackrest(Fields fields, const std::optional<WalOptions>&
   if (!p.info_file.empty() && fields.Has("command")) fields.Error("command", "cannot be combined with info_file");
   p.interval = fields.Time("interval", 5min, 1s, 24h);
   p.timeout = fields.Time("timeout", 30s, 100ms, 2min);
+  // A second repository often gets only a weekly backup.
+  p.max_lag = fields.Time("max_lag", 24h * 8, 1s, kYears);
   if (!p.info_file.empty()) WarnOfNoEffect(fields, {"timeout"}, "with info_file");
   if (fields.Has("repository")) {
     Fields repository = fields.Map("repository");

@@ -86,6 +86,7 @@ struct PgbackrestOptions {
   Duration interval{};
   Duration timeout{};
   std::optional<SourceOptions> repository{};  // As configured, or as the WAL archive reveals it.
+  Duration max_lag{};  // How far the newest backup of one repository may be behind that of another.
   bool operator==(const PgbackrestOptions&) const = default;
 };
 

@@ -13,27 +13,31 @@ constexpr long long kOk = 0, kNoStanza = 1, kNoBackups = 2, kNoStanzaData = 3, k
 absl::StatusCode Meaning(long long code, std::string_view message) {
   if (code == kOk) return absl::StatusCode::kOk;
   if (code == kNoStanza || code == kNoBackups || code == kNoStanzaData) return absl::StatusCode::kNotFound;
+  // The repository was reached, and has lost a file without which nothing restores.
+  if (message.starts_with("[FileMissingError]") && message.find("archive.info") != message.npos)
+    return absl::StatusCode::kNotFound;
   return message.find("Permission denied") != message.npos ? absl::StatusCode::kPermissionDenied
                                                            : absl::StatusCode::kUnknown;
 }
 
-absl::Status StatusOf(JsonView stanza) {
+void ReadStatus(JsonView stanza, PgbackrestInfo& info) {
   std::string words;
   absl::StatusCode worst = absl::StatusCode::kOk;
   for (JsonView repo : stanza["repo"].Items()) {
     const long long code = repo["status"]["code"].Integer().value_or(kDiffers);
     const std::string message(repo["status"]["message"].String().value_or("unknown"));
+    const int key = static_cast<int>(repo["key"].Integer().value_or(0));
+    info.is_readable[key] = code == kOk || Meaning(code, message) == absl::StatusCode::kNotFound;
     if (code == kOk) continue;
     if (worst == absl::StatusCode::kOk || worst == absl::StatusCode::kNotFound) worst = Meaning(code, message);
-    words += (words.empty() ? "repo" : "; repo") + std::to_string(repo["key"].Integer().value_or(0)) + ": " +
-             Abbreviate(message, 300);
+    words += (words.empty() ? "repo" : "; repo") + std::to_string(key) + ": " + Abbreviate(message, 300);
   }
   const long long code = stanza["status"]["code"].Integer().value_or(kDiffers);
   if (worst == absl::StatusCode::kOk && code != kOk) {
     words = stanza["status"]["message"].String().value_or("unknown");
     worst = Meaning(code, words);
   }
-  return absl::Status(worst, words);
+  info.status = absl::Status(worst, words);
 }
 
 PgbackrestBackup ReadBackup(JsonView view, JsonView clusters) {
@@ -60,6 +64,11 @@ PgbackrestBackup ReadBackup(JsonView view, JsonView clusters) {
 
 }  // namespace
 
+const PgbackrestBackup* PgbackrestInfo::NewestIn(int repo) const {
+  const auto newest = std::find_if(backups.rbegin(), backups.rend(), [&](auto& backup) { return backup.repo == repo; });
+  return newest == backups.rend() ? nullptr : &*newest;
+}
+
 absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const std::string& stanza) {
   auto parsed = Json::Parse(json);
   if (!parsed.ok()) return absl::DataLossError("not JSON: " + std::string(parsed.status().message()));
@@ -67,7 +76,7 @@ absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const
   for (JsonView view : parsed->view().Items()) {
     if (view["name"].String() != stanza) continue;
     PgbackrestInfo info;
-    info.status = StatusOf(view);
+    ReadStatus(view, info);
     info.running = view["status"]["lock"]["backup"]["held"].Bool().value_or(false);
     for (JsonView backup : view["backup"].Items()) info.backups.push_back(ReadBackup(backup, view["db"]));
     std::sort(info.backups.begin(), info.backups.end(), [](auto& a, auto& b) { return a.stop < b.stop; });

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,6 +36,13 @@ struct PgbackrestInfo {
   absl::Status status;
   std::vector<PgbackrestBackup> backups;  // Ordered by their end.
   bool running = false;                   // A backup is in progress.
+  // By the number of each repository, whether it could be read. One without backups could.
+  std::map<int, bool> is_readable{};
+
+  // Whether `backups` has the backups of all repositories.
+  bool IsComplete() const { return status.ok() || absl::IsNotFound(status); }
+  // The newest backup in that repository, or null.
+  const PgbackrestBackup* NewestIn(int repo) const;
 };
 
 absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const std::string& stanza);

@@ -34,6 +34,7 @@ absl::StatusOr<RunReport> ReadRunReport(std::string_view json) {
   report.message = OneLine(view["message"].String().value_or(""));
   report.last_success = view["last_success_at"].Number().value_or(0);
   report.successes_in_row = static_cast<int>(view["successes_in_row"].Integer().value_or(0));
+  report.lacks_recent_success = view["successes_in_row"].Integer() == 0;
   report.restore_seconds = restore["seconds"].Number();
   report.newest_data = restore["newest_data_at"].Number();
   report.target = restore["target_at"].Number();
@@ -41,4 +42,12 @@ absl::StatusOr<RunReport> ReadRunReport(std::string_view json) {
   report.rows = restore["rows"].Number();
   report.tables = restore["tables"].Number();
   return report;
+}
+
+std::optional<RunReport> FailureBefore(const RunReport& running) {
+  if (!running.lacks_recent_success || running.last_success == 0) return std::nullopt;
+  return RunReport{.started = running.last_success + 1,
+                   .died = true,
+                   .message = "The next run has replaced the report, so the reason and the exact time are unknown.",
+                   .last_success = running.last_success};
 }

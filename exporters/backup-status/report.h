@@ -22,6 +22,8 @@ struct RunReport {
   std::optional<double> target{};       // the time to which it was to bring the data back; none: all there is
   std::optional<double> rows{}, tables{};
 
+  bool lacks_recent_success = false;  // It states that the last run that ended was no success.
+
   bool running() const { return finished == 0 && !died; }
   bool failed() const { return died || (finished > 0 && exit_code != 0); }
   double ended() const { return died ? started : finished; }
@@ -29,3 +31,7 @@ struct RunReport {
 };
 
 absl::StatusOr<RunReport> ReadRunReport(std::string_view json);
+
+// A run replaces the report of the one before. If it shows that this one failed, the result stands in for the lost
+// report. It has no exit status, and the earliest possible time.
+std::optional<RunReport> FailureBefore(const RunReport& running);

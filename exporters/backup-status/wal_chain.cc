@@ -80,7 +80,70 @@ std::uint32_t TimelineAt(const std::vector<Span>& path, std::uint64_t number) {
   return 0;
 }
 
+// Records that a recovery gets no further than the start of `timeline`.
+void EndBefore(std::uint32_t timeline, const std::vector<Span>& path, const WalArchive& archive, WalChain& chain) {
+  std::optional<double> until;
+  for (const Span& span : path) {
+    const auto found = archive.segments.find(span.timeline);
+    if (span.timeline >= timeline || found == archive.segments.end()) continue;
+    if (const auto after = found->second.upper_bound(span.last); after != found->second.begin())
+      until = std::prev(after)->second;
+  }
+  chain.recoverable_until = std::min(chain.recoverable_until, until);
+  chain.window_start.reset();
+  chain.missing = std::max<std::uint64_t>(chain.missing, 1);
+}
+
+// PostgreSQL requests the history files after the backup's timeline in turn, and stops at the first that is absent.
+void FindMissingHistory(const BaseBackup& base, const std::vector<Span>& path, const WalArchive& archive,
+                        double settled, WalChain& chain) {
+  if (archive.segments.at(chain.timeline).begin()->second >= settled) return;
+  std::uint32_t reached = base.timeline;
+  while (reached < chain.timeline &&
+         (archive.branches.contains(reached + 1) || archive.opaque_histories.contains(reached + 1)))
+    ++reached;
+  if (reached == chain.timeline) return;
+  chain.lacks_history = true;
+  chain.first_missing = HistoryName(reached + 1);
+  EndBefore(reached + 1, path, archive, chain);
+}
+
+// A promoted test restore leaves a higher timeline, and the real primary then overtakes it on the earlier one.
+void FindOvertakingTimeline(const std::vector<Span>& path, const WalArchive& archive, double settled, WalChain& chain) {
+  for (const auto& [timeline, segments] : archive.segments) {
+    if (timeline >= chain.timeline) return;
+    const auto overtaking = std::find_if(segments.upper_bound(path.back().last), segments.end(),
+                                         [&](auto& segment) { return segment.second > chain.newest; });
+    if (overtaking == segments.end() || overtaking->second >= settled) continue;
+    chain.dead_end = chain.timeline;
+    chain.newest = segments.rbegin()->second;
+    chain.unarchived.reset();
+    EndBefore(timeline + 1, path, archive, chain);
+  }
+}
+
+// A history file alone is enough to fail the recovery of a backup that was made after the branch.
+void FindStrayHistory(const BaseBackup& base, const WalArchive& archive, WalChain& chain) {
+  const auto next = archive.branches.find(chain.timeline + 1);
+  if (next == archive.branches.end() || archive.segments.rbegin()->first > chain.timeline) return;
+  if (next->second.parent != base.timeline || next->second.position / archive.segment_bytes >= base.number) return;
+  chain.dead_end = next->first;
+  chain.missing = std::max<std::uint64_t>(chain.missing, 1);
+}
+
 }  // namespace
+
+WalLoss LossBetween(const WalArchive& before, const WalArchive& after) {
+  WalLoss loss = WalLoss::kOldest;
+  for (const auto& [timeline, segments] : before.segments) {
+    const auto remaining = after.segments.find(timeline);
+    for (const auto& [number, time] : segments) {
+      if (remaining == after.segments.end() || !remaining->second.contains(number)) return loss;
+      loss = WalLoss::kOnlyLater;
+    }
+  }
+  return WalLoss::kNone;
+}
 
 std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<BaseBackup>& backups, double grace,
                                   double now) {
@@ -137,6 +200,9 @@ std::optional<WalChain> FollowWal(const WalArchive& archive, const std::vector<B
     chain.missing = std::max<std::uint64_t>(chain.missing, 1);
     chain.first_missing = WalName(stranded->timeline, stranded->number, archive.segment_bytes);
   }
+  if (base != nullptr && chain.missing == 0) FindMissingHistory(*base, path, archive, now - grace, chain);
+  if (base != nullptr) FindStrayHistory(*base, archive, chain);
+  FindOvertakingTimeline(path, archive, now - grace, chain);
   return chain;
 }
 

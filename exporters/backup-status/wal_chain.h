@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct WalArchive {
   // For each timeline, the numbers of its segments and the times at which they were archived.
   std::map<std::uint32_t, std::map<std::uint64_t, double>> segments;
   std::map<std::uint32_t, WalBranch> branches;  // By timeline, for the history files that could be read.
+  std::set<std::uint32_t> opaque_histories;     // The timelines of the others, which may be compressed or encrypted.
   std::vector<BaseBackup> backups;              // From the backup history files.
   std::optional<std::uint64_t> written;         // The number of the segment that the server is writing.
   std::uint64_t system_id = 0;         // In the header of the segment that was archived last, or 0 if it is unknown.
@@ -43,7 +45,15 @@ struct WalChain {
   std::optional<double> window_start;
   // Set if segments count as missing only because this base backup, the newest, does not lead to the newest segment.
   std::optional<BaseBackup> stranded;
+  // Set if a recovery would follow this timeline, although later segments or backups are on an earlier one.
+  std::optional<std::uint32_t> dead_end;
+  bool lacks_history =
+      false;  // `first_missing` is a history file, without which a recovery stays on an earlier timeline.
 };
+
+// Which segments have disappeared between two listings.
+enum class WalLoss { kNone, kOldest, kOnlyLater };
+WalLoss LossBetween(const WalArchive& before, const WalArchive& after);
 
 // Follows the timelines back from the newest segment. Archivers work in parallel, so a gap does not count until the
 // segment after it is `grace` seconds old. Returns nothing for an empty archive.

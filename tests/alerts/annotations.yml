@@ -50,8 +50,8 @@ BackupNoExporter:
 BackupNoneLeft:
   dashboard: sentinel-ha-overview
   description: >-
-    Backups existed, and no storage location has one any more. The disk is not mounted, or the backups or the WAL that
-    they need were deleted. If the database is lost now, its data cannot be restored.
+    No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
+    or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
 BackupPlaceUnreadable:
   dashboard: sentinel-component-health
   description: It is unknown which backups exist there. They may be intact.
@@ -76,8 +76,8 @@ BackupUnreadable:
 BackupWalGap:
   dashboard: sentinel-ha-overview
   description: >-
-    Point-in-time recovery ends at the first gap, without an error. Find the missing segments, or make a new base
-    backup.
+    Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts as a
+    gap. The exporter's status page shows what is missing.
 BackupWalOld:
   dashboard: sentinel-ha-overview
   description: >-

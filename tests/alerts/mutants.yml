@@ -795,8 +795,8 @@
 - {rule: "backup:last_run_success", alert: BackupFailed, name: all observers must see it fail, old: max by, new: min by}
 - {rule: BackupFailed, name: the states that it is not in, old: "'}) == 1\"", new: "'}) == 0\""}
 - {rule: BackupNoneLeft, name: all observers must miss them, old: max by (backup) (backup_restorable), new: min by (backup) (backup_restorable)}
-- {rule: BackupNoneLeft, name: also where there never was one, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
-- {rule: BackupNoneLeft, name: not those that nobody could check, old: " or backup_last_run_timestamp_seconds", new: ""}
+- {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not where there never was one, old: "> 0", new: "!= 0"}
+- {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not those that nobody could check, old: " or backup_last_run_timestamp_seconds", new: ""}
 - {rule: BackupNoneLeft, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupMissed, name: also one that left nothing, old: unless on (backup) max by (backup) (backup_restorable) == 0, new: ""}
 - {rule: BackupUnreadable, name: though another observer may read it, old: min by, new: max by}
@@ -812,8 +812,8 @@
 - {rule: BackupMissed, name: also one that never worked, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupMissed, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
 - {rule: BackupMissed, name: no for, old: "for: 1m", new: "for: 0s"}
-- {rule: BackupNeverSucceeded, name: minimum over observers, old: time() - max by, new: time() - min by}
-- {rule: BackupNeverSucceeded, name: also one that worked, old: "unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
+- {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: minimum over observers, old: time() - max by, new: time() - min by}
+- {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: also one that worked, old: "unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupNeverSucceeded, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
 - {rule: BackupNeverSucceeded, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupWalGap, name: all observers must see it, old: max by, new: min by}

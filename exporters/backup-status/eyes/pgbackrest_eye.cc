@@ -41,7 +41,7 @@ absl::Status AgeOf(const std::string& file) {
 
 }  // namespace
 
-absl::StatusOr<std::string> PgbackrestEye::ReadInfo(const Deadline& deadline) const {
+absl::StatusOr<std::string> PgbackrestEye::ReadJson(const Deadline& deadline) const {
   if (!options_.info_file.empty()) {
     auto text = ReadFile(options_.info_file, kMaxAnswer);
     if (text.ok()) return JsonIn(*text);
@@ -54,18 +54,34 @@ absl::StatusOr<std::string> PgbackrestEye::ReadInfo(const Deadline& deadline) co
   return text.ok() ? JsonIn(*text) : text;
 }
 
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::ReadInfo(const Deadline& deadline) const {
+  const auto text = ReadJson(deadline);
+  return text.ok() ? ReadPgbackrestInfo(*text, options_.stanza) : text.status();
+}
+
+// A backup that lacks files may have expired since pgBackRest listed it.
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::ReadAndCheck(const Deadline& deadline) {
+  auto info = ReadInfo(deadline);
+  if (!info.ok()) return info;
+  data_.Check(info->backups, deadline);
+  auto lacks_files = [](auto& backup) {
+    return IsBroken(backup.data.state) || backup.data.state == FileState::kUnreadable;
+  };
+  if (std::ranges::none_of(info->backups, lacks_files)) return info;
+  auto renewed = ReadInfo(deadline);
+  auto has_same_label = [](auto& a, auto& b) { return a.label == b.label; };
+  if (!renewed.ok() || std::ranges::equal(info->backups, renewed->backups, has_same_label)) return info;
+  data_.Check(renewed->backups, deadline);
+  return renewed;
+}
+
 Next PgbackrestEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   PgbackrestLook look;
-  auto text = ReadInfo(deadline);
-  look.status = text.status();
-  if (text.ok()) {
-    auto info = ReadPgbackrestInfo(*text, options_.stanza);
-    look.status = info.ok() ? info->status : info.status();
-    if (look.status.ok() && !options_.info_file.empty()) look.status = AgeOf(options_.info_file);
-    if (info.ok()) data_.Check(info->backups, deadline);
-    if (info.ok()) look.info = std::make_shared<const PgbackrestInfo>(*std::move(info));
-  }
+  auto info = ReadAndCheck(deadline);
+  look.status = info.ok() ? info->status : info.status();
+  if (look.status.ok() && !options_.info_file.empty()) look.status = AgeOf(options_.info_file);
+  if (info.ok()) look.info = std::make_shared<const PgbackrestInfo>(*std::move(info));
   absl::Status status = look.status;
   bool has_more = false;
   if (look.info && !look.info->backups.empty()) {

@@ -62,7 +62,10 @@ class PgbackrestEye : public Collector {
   Next Look(const Deadline& deadline) override;
 
  private:
-  absl::StatusOr<std::string> ReadInfo(const Deadline& deadline) const;
+  absl::StatusOr<std::string> ReadJson(const Deadline& deadline) const;
+  absl::StatusOr<PgbackrestInfo> ReadInfo(const Deadline& deadline) const;
+  absl::StatusOr<PgbackrestInfo> ReadAndCheck(const Deadline& deadline);
+
   const std::shared_ptr<EyeBoard<BackupEvidence>> board_;
   const PgbackrestOptions options_;
   PgbackrestData data_;

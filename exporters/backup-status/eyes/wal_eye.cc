@@ -188,6 +188,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
     } else if (auto text = source_->ReadSmall(file.name, deadline); text.ok()) {
       if (const auto history = ParseWalHistory(*text); !history.empty()) archive.branches[timeline] = history.back();
     }
+    if (!archive.branches.contains(timeline)) archive.opaque_histories.insert(timeline);
   }
   branches_ = archive.branches;
   return archive;

@@ -6,7 +6,9 @@
 std::vector<Story> EventsOf(const BackupHistory& history) {
   std::vector<Story> events;
   if (auto& run = history.finished_report; run && run->failed()) {
-    const std::string how = run->died ? "was killed" : "failed after " + InWords(run->finished - run->started);
+    const std::string how = !run->died             ? "failed after " + InWords(run->finished - run->started)
+                            : run->message.empty() ? "was killed"
+                                                   : "failed";
     events.push_back(
         {run->ended(), history.name + ": the run " + how + (run->message.empty() ? "" : ": " + run->message)});
   }

@@ -75,6 +75,14 @@ const MetricTable<WalChain, 1> kOfWalChain(
                      "The earliest time to which point-in-time recovery is possible.", &WalChain::window_start},
                 });
 
+void AddCopies(const std::string& name, const std::string& place, const std::string& site, const CopyCounts& copies,
+               Samples& out) {
+  for (auto& [state, count] :
+       {std::pair("present", copies.present), std::pair("missing", copies.missing), std::pair("late", copies.late),
+        std::pair("different", copies.different), std::pair("not_compared", copies.not_compared)})
+    out.Add(kCopies, {name, place, site, state}, count);
+}
+
 void AddPlace(const std::string& name, const PlaceOptions& options, const PlaceSnapshot& place, Samples& out) {
   if (place.listed_at) out.Add(kRead, {name, options.name, options.target_site}, *place.listed_at);
   if (!place.health) return;
@@ -84,11 +92,7 @@ void AddPlace(const std::string& name, const PlaceOptions& options, const PlaceS
   // A folder that does not exist has no number of files, not even 0.
   if (!absl::IsNotFound(place.health->status)) kOfListing.Add(out, {name, options.name, options.target_site}, listing);
   if (listing.space) kOfSpace.Add(out, {name, options.name, options.target_site}, *listing.space);
-  if (auto& copies = place.copies)
-    for (auto& [state, count] :
-         {std::pair("present", copies->present), std::pair("missing", copies->missing), std::pair("late", copies->late),
-          std::pair("different", copies->different), std::pair("not_compared", copies->not_compared)})
-      out.Add(kCopies, {name, options.name, options.target_site, state}, count);
+  if (place.copies) AddCopies(name, options.name, options.target_site, *place.copies, out);
 }
 
 void AddPgbackrest(const std::string& name, const PgbackrestInfo& info, Samples& out) {
@@ -110,6 +114,7 @@ void AddSourceMetrics(const BackupSnapshot& backup, Samples& out) {
   if (backup.pgbackrest_health)
     out.AddState(kPgbackrestState, {name, ""}, kSourceStates, SourceState(backup.pgbackrest_health->status));
   if (backup.pgbackrest) AddPgbackrest(name, *backup.pgbackrest, out);
+  for (auto& [repository, copies] : backup.repositories) AddCopies(name, repository, "all", copies, out);
   if (backup.wal_health) {
     out.AddState(kWalState, {name, ""}, kSourceStates, SourceState(backup.wal_health->status));
     out.Add(kWalMaxAge, {name}, Seconds(backup.options.wal.value().max_age));

@@ -29,6 +29,24 @@ std::string StandbyLead(const OldData& old, const Now& now) {
          ".";
 }
 
+std::string WhyNoBackup(const BackupSnapshot& backup) {
+  const Listing& listing = *backup.places.at(0).listing;
+  const PlaceOptions& place = backup.options.places.at(0);
+  if (backup.newest_state == FileState::kWriting)
+    return LastOf(listing.files).name + " may still be written. It is checked once it has been unchanged for " +
+           InWords(Seconds(backup.options.files.settle)) + ".";
+  if (!listing.files.empty()) return LastOf(listing.files).name + " exists and is being checked.";
+  if (!listing.hint.empty()) return "No backup is in " + place.name + ": " + listing.hint + ".";
+  std::vector<std::string> instead;
+  if (listing.others > 0)
+    instead.push_back("files with other names than configured (" + std::to_string(listing.others) + ")");
+  if (listing.links > 0)
+    instead.push_back("symbolic links, which are not followed (" + std::to_string(listing.links) + ")");
+  if (!instead.empty()) return place.name + " has only " + Joined(instead) + ".";
+  const auto& s3 = place.source.s3;
+  return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
+}
+
 std::optional<ReportCard> RunCard(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   const bool failed = backup.last_run && backup.last_run->failed();
@@ -77,6 +95,17 @@ std::optional<ReportCard> RunCard(const BackupSnapshot& backup, const Now& now) 
                                                            " to files.retired, and reload the exporter.");
     return card;
   }
+  if (none_left && !overdue) {
+    ReportCard card{Grade::kDown, "There is no backup of " + name, "", {}, "BackupNoneLeft"};
+    const absl::Status& source =
+        (backup.places.empty() ? backup.pgbackrest_health : backup.places.at(0).health).value().status;
+    if (!source.ok())
+      card.rows.emplace_back("Why", source.message());
+    else if (!backup.places.empty())
+      card.rows.emplace_back("Why", WhyNoBackup(backup));
+    card.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
+    return card;
+  }
   if (!overdue) return std::nullopt;
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld && old->is_of_standby)
     return ReportCard{Grade::kDown,
@@ -102,6 +131,12 @@ std::optional<ReportCard> RunCard(const BackupSnapshot& backup, const Now& now) 
   return card;
 }
 
+std::string StrayTimelineAdvice(const std::string& timeline) {
+  return "A test restore has probably archived " + timeline +
+         ". Move its history file and segments out of the archive. Until then, recover with recovery_target_timeline = "
+         "'current'.";
+}
+
 std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) {
   if (!backup.wal) return std::nullopt;
   const std::string& name = backup.options.name;
@@ -114,9 +149,7 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
         "It is on timeline " + std::to_string(base->timeline) + ", and " + highest +
             " branched off before it. A recovery follows the highest timeline by default, and then fails.",
         {{"If the primary is on " + highest, "Make a new base backup."},
-         {"If it is not", "A test restore has probably archived " + highest +
-                              ". Move its history file and segments out of the archive. Until then, recover with "
-                              "recovery_target_timeline = 'current'."}},
+         {"If it is not", StrayTimelineAdvice(highest)}},
         "BackupWalGap"};
   }
   if (chain.stranded && chain.stranded->is_foreign)
@@ -125,6 +158,16 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
                       "The WAL archive and the base backups are of clusters with different system identifiers.",
                       {{"Do now", "Check pg_stat_archiver on the primary. Then make a new base backup."}},
                       "BackupWalGap"};
+  if (chain.dead_end) {
+    const std::string highest = "timeline " + std::to_string(*chain.dead_end);
+    return ReportCard{
+        Grade::kDown,
+        "A recovery of " + name + " would not reach the newest WAL",
+        "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
+        {{"If the primary is on " + highest, "Stop the former primary, and make a new base backup."},
+         {"If it is not", StrayTimelineAdvice(highest)}},
+        "BackupWalGap"};
+  }
   if (chain.missing > 0) {
     const auto& limit = backup.wal_recovery_point;
     ReportCard card{
@@ -134,6 +177,7 @@ std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) 
             " missing from the WAL archive.",
         {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}},
         "BackupWalGap"};
+    if (chain.lacks_history) card.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
     if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
       card.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
     return card;
@@ -212,30 +256,20 @@ std::optional<ReportCard> RedundancyCard(const BackupSnapshot& backup, const Now
                        {"Do now", "Check the job that copies the backups."}},
                       "BackupCopiesLate"};
   }
+  for (auto& [repository, copies] : backup.repositories)
+    if (copies.late + copies.different > 0)
+      return ReportCard{Grade::kWarn,
+                        repository + " has no current backup of " + options.name,
+                        copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
+                                        : "Its newest backup would not restore the present cluster.",
+                        {{"Do now", "Check the job that backs up to that repository, and make a full backup there."}},
+                        "BackupCopiesLate"};
   if (!backup.retained_seconds || *backup.retained_seconds >= Seconds(options.retention)) return std::nullopt;
   return ReportCard{Grade::kWarn,
                     "The backups of " + options.name + " reach back only " + RoundedInWords(*backup.retained_seconds),
                     "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
                     {{"Do now", "Check whether a clean-up job deletes them too early."}},
                     "BackupRetention"};
-}
-
-std::string WhyNoBackup(const BackupSnapshot& backup) {
-  const Listing& listing = *backup.places.at(0).listing;
-  const PlaceOptions& place = backup.options.places.at(0);
-  if (backup.newest_state == FileState::kWriting)
-    return LastOf(listing.files).name + " may still be written. It is checked once it has been unchanged for " +
-           InWords(Seconds(backup.options.files.settle)) + ".";
-  if (!listing.files.empty()) return LastOf(listing.files).name + " exists and is being checked.";
-  if (!listing.hint.empty()) return "No backup is in " + place.name + ": " + listing.hint + ".";
-  std::vector<std::string> instead;
-  if (listing.others > 0)
-    instead.push_back("files with other names than configured (" + std::to_string(listing.others) + ")");
-  if (listing.links > 0)
-    instead.push_back("symbolic links, which are not followed (" + std::to_string(listing.links) + ")");
-  if (!instead.empty()) return place.name + " has only " + Joined(instead) + ".";
-  const auto& s3 = place.source.s3;
-  return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
 }
 
 ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
@@ -299,7 +333,9 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
     case LastRun::kDamagedPages:
       return "pgBackRest found pages with wrong checksums.";
     case LastRun::kReportedFailure:
-      return backup.finished_report.value().died ? "The run was killed." : backup.finished_report->message;
+      return backup.finished_report.value().died && backup.finished_report->message.empty()
+                 ? "The run was killed."
+                 : backup.finished_report->message;
     default:
       return "";
   }

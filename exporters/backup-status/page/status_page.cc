@@ -118,6 +118,11 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const Now& now) {
   if (!unknown.empty())
     card = {{Grade::kUnknown, "It is unknown whether these could be restored: " + Joined(unknown), "", {}, ""},
             Survival::kUnknown};
+  std::vector<std::string> cut_short;
+  for (auto& backup : backups)
+    if (backup.snapshot.wal && backup.snapshot.wal->missing > 0) cut_short.push_back(backup.name());
+  if (!cut_short.empty())
+    card = CardTitled(Survival::kNo, "The newest data of these could not be restored: " + Joined(cut_short));
   if (!lost.empty()) card = CardTitled(Survival::kNo, "These could not be restored: " + Joined(lost));
 
   const Ordered ordered = OrderedBy(backups, [](const Summary& backup) { return backup.point(); });

@@ -105,6 +105,24 @@ CopyCounts MatchCopies(std::vector<Item>& items, std::size_t place, const PlaceO
   return counts;
 }
 
+std::map<std::string, CopyCounts> CompareRepositories(const PgbackrestInfo& info, Duration max_lag) {
+  std::map<std::string, CopyCounts> repositories;
+  if (info.is_readable.size() < 2 || info.backups.empty()) return repositories;
+  const PgbackrestBackup& last_run = info.backups.back();
+  for (const auto& [repo, is_readable] : info.is_readable) {
+    if (!is_readable) continue;
+    CopyCounts& counts = repositories["pgBackRest repo" + std::to_string(repo)];
+    const PgbackrestBackup* newest = info.NewestIn(repo);
+    if (newest == nullptr || last_run.stop - newest->stop > Seconds(max_lag))
+      counts.missing = counts.late = 1;
+    else if (newest->IsPresumedGood() && !newest->is_of_earlier_cluster)
+      counts.present = 1;
+    else if (newest != &last_run)  // That one is reported as a failed run.
+      counts.different = 1;
+  }
+  return repositories;
+}
+
 std::vector<const BackupFile*> FilesWithoutEtag(const Listing& originals, const KnownFiles& known,
                                                 const Listing& copies, std::int64_t part_bytes) {
   const auto listed = ByName(copies);

@@ -29,7 +29,7 @@ void Drills::Step(const DrillEvidence& e, const Now&) {
   if (!e.report->running())
     kept = *e.report;
   else if (kept.started == 0)
-    kept.last_success = e.report->last_success;
+    kept = FailureBefore(*e.report).value_or(RunReport{.last_success = e.report->last_success});
 }
 
 std::vector<DrillSnapshot> Drills::Snapshot(const Now& now) const {

@@ -186,11 +186,13 @@ std::optional<double> RetainedByFiles(const std::vector<Item>& items, const Back
   return now - start + interval;
 }
 
-std::optional<double> RetainedByPgbackrest(std::optional<double> oldest_start, const BackupOptions& options,
+std::optional<double> RetainedByPgbackrest(std::optional<double> oldest_start, const BackupSnapshot& snapshot,
                                            double watched_since, double now) {
   if (!oldest_start) return std::nullopt;
   const double start = *oldest_start;
-  const bool may_be_new = watched_since <= start && now - watched_since < Seconds(options.retention);
+  const BackupOptions& options = snapshot.options;
+  const bool may_be_new =
+      watched_since <= snapshot.pgbackrest->backups.front().start && now - watched_since < Seconds(options.retention);
   if (may_be_new) return std::nullopt;
   return now - start + (options.schedule.given() ? DueAfter(options.schedule, start) - start : 0);
 }
@@ -248,6 +250,6 @@ void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, cons
   if (options.has_retention && watched_since)
     snapshot.retained_seconds =
         options.places.empty()
-            ? RetainedByPgbackrest(pgbackrest.oldest_start, options, *watched_since, now.unix_seconds)
+            ? RetainedByPgbackrest(pgbackrest.oldest_start, snapshot, *watched_since, now.unix_seconds)
             : RetainedByFiles(items, snapshot, *watched_since, now.unix_seconds);
 }

@@ -25,11 +25,10 @@ std::optional<LastRun> PgbackrestResult(const PgbackrestInfo& info) {
 
 // Beside files, pgBackRest's newest backup counts only if it has a problem.
 void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
-  if (const auto info = sources.pgbackrest.Last()) {
+  snapshot.last_success_at = std::max(snapshot.last_success_at, sources.pgbackrest_success_at);
+  if (const auto info = sources.pgbackrest.Last(); info && snapshot.options.places.empty()) {
     for (auto& backup : info->backups) {
       if (backup.damaged || backup.data.state != FileState::kValid) continue;
-      snapshot.last_success_at = std::max(snapshot.last_success_at, std::optional(backup.stop));
-      if (!snapshot.options.places.empty()) continue;
       snapshot.last_valid = RecordOf(backup);
       if (snapshot.pgbackrest && !snapshot.oldest_valid_at) snapshot.oldest_valid_at = backup.start;
     }
@@ -102,17 +101,27 @@ std::vector<GoodRun> CompletedRuns(const std::vector<Item>& items, const Sources
   return runs;
 }
 
+// Backups go to the first repository by default. The others may get them more rarely.
+bool ShowsMainRepository(const PgbackrestInfo* info) {
+  return info != nullptr && (info->is_readable.empty() || info->is_readable.begin()->second);
+}
+
 Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources, const BackupOptions& options,
                           double watched_since, double now) {
   const std::vector<GoodRun> runs = CompletedRuns(items, sources, watched_since);
   double first = watched_since;
   if (!items.empty()) first = std::min(first, items.front().file->start);
   if (!runs.empty()) first = std::min(first, runs.front().start);
+  if (const auto report = sources.report.Last(); report && runs.empty()) first = std::min(first, report->started - 1);
   const double from = std::max(first, now - Seconds(options.retention));
   // Before the first poll, a gap may be the work of a clean-up job. That would have kept the newest backup, though.
   const double certain_from = runs.empty() ? watched_since : std::min(watched_since, runs.back().start);
   Punctuality punctuality = JudgePunctuality(options.schedule, runs, from, now, certain_from);
   if (runs.empty()) punctuality.deadline = DeadlineAfter(options.schedule, std::nullopt, first);
+  // A file that last changed before the deadline may have been complete in time. That shows only once it has settled.
+  if (!items.empty() && items.back().state == FileState::kWriting &&
+      items.back().file->modified <= punctuality.deadline)
+    punctuality.deadline = std::max(punctuality.deadline, items.back().file->modified + Seconds(options.files.settle));
   return punctuality;
 }
 
@@ -158,8 +167,9 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
 
   // While the backups cannot be listed, none is known to be missing.
   const BackupOptions& options = snapshot.options;
-  const bool is_visible = !options.places.empty() ? snapshot.places[0].listing != nullptr && !has_unlisted
-                                                  : !options.pgbackrest || snapshot.pgbackrest != nullptr;
+  const bool is_visible = !options.places.empty()
+                              ? snapshot.places[0].listing != nullptr && !has_unlisted
+                              : !options.pgbackrest || ShowsMainRepository(snapshot.pgbackrest.get());
   if (options.schedule.given() && watched_since && is_visible)
     snapshot.punctuality = PunctualityOf(items, sources, options, *watched_since, now.unix_seconds);
 }

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -122,6 +123,7 @@ struct BackupSnapshot {
   std::optional<SourceHealth> report_health;
   std::optional<SourceHealth> pgbackrest_health;
   std::shared_ptr<const PgbackrestInfo> pgbackrest;
+  std::map<std::string, CopyCounts> repositories;  // The newest backup of each, if pgBackRest has several.
   std::optional<SourceHealth> wal_health;
   std::optional<SourceHealth> wal_server_health;
   std::optional<WalChain> wal;

@@ -33,6 +33,7 @@ void Sources::Configure(const BackupOptions& before, const BackupOptions& after)
   }
   places = std::move(kept);
   if (after.pgbackrest != before.pgbackrest) pgbackrest = {};
+  if (!after.pgbackrest) pgbackrest_success_at.reset();
   if (after.pgbackrest) pgbackrest.SetInterval(after.pgbackrest->interval);
   if (after.wal != before.wal) wal = {};
   if (after.wal) wal.SetInterval(after.wal->interval);
@@ -60,6 +61,17 @@ void Sources::Observe(const PlaceLook& look, const BackupOptions& options, const
   }
 }
 
+// pgBackRest lists no backups for a repository that it cannot read. So the last complete list stays until it expires.
+void Sources::Observe(const PgbackrestLook& look, const Now& end) {
+  const auto current = pgbackrest.Current(end);
+  const bool is_partial = look.info && !look.info->IsComplete();
+  const bool is_useless = is_partial && (look.info->backups.empty() || (current && current->IsComplete()));
+  pgbackrest.Observe(look.status, is_useless ? nullptr : look.info, end);
+  if (!look.info || is_useless) return;
+  for (const PgbackrestBackup& backup : look.info->backups)
+    if (!backup.damaged && backup.data.state == FileState::kValid) pgbackrest_success_at = backup.stop;
+}
+
 void Sources::Observe(const WalLook& look, const Now& end) {
   wal.Observe(look.status, absl::IsNotFound(look.status) ? std::make_shared<const WalArchive>() : look.archive, end);
   wal_server = look.server_status;
@@ -75,6 +87,9 @@ void Sources::Observe(const ReportLook& look, const BackupOptions& options, cons
 void Sources::Observe(const RunReport& run, const Now& end) {
   report.Observe(absl::OkStatus(), std::make_shared<const RunReport>(run), end);
   if (!run.running()) finished_report = run;
+  if (finished_report) return;
+  const bool is_still_the_last = saved_failure && saved_failure->ended() > run.last_success;
+  finished_report = is_still_the_last ? saved_failure : FailureBefore(run);
 }
 
 const RunReport* Sources::Run(const Now& now) const {

@@ -57,10 +57,12 @@ class Polled {
 struct Sources {
   std::vector<Polled<Listing>> places;  // In the order of BackupOptions::places.
   Polled<PgbackrestInfo> pgbackrest;
+  std::optional<double> pgbackrest_success_at;  // The end of its newest valid backup, even if that is gone.
   Polled<WalArchive> wal;
   absl::Status wal_server;
   Polled<RunReport> report;                  // The latest run, which may be in progress.
   std::optional<RunReport> finished_report;  // The latest run that has ended.
+  std::optional<RunReport> saved_failure;  // From before a restart. It counts if the next run has replaced its report.
 
   // Applies a reload. The results of a source are kept only if it is still the same source.
   void Configure(const BackupOptions& before, const BackupOptions& after);
@@ -68,6 +70,7 @@ struct Sources {
   void Expect(const BackupOptions& options, const Now& now);
 
   void Observe(const PlaceLook& look, const BackupOptions& options, const Now& end);
+  void Observe(const PgbackrestLook& look, const Now& end);
   void Observe(const WalLook& look, const Now& end);
   void Observe(const ReportLook& look, const BackupOptions& options, const Now& end);
   void Observe(const RunReport& run, const Now& end);

@@ -37,6 +37,10 @@ void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double no
 CopyCounts MatchCopies(std::vector<Item>& items, std::size_t place, const PlaceOptions& options, const Listing& copies,
                        double now);
 
+// Counts the newest backup of each of pgBackRest's repositories as a copy: late if there is none within `max_lag` of
+// the stanza's newest, and different if it is broken. The result is empty for a single repository.
+std::map<std::string, CopyCounts> CompareRepositories(const PgbackrestInfo& info, Duration max_lag);
+
 // Returns the files that must be read once more, newest first, because the ETag that their copy in S3 should have is
 // unknown. They were read before that place, or its part size, was configured.
 std::vector<const BackupFile*> FilesWithoutEtag(const Listing& originals, const KnownFiles& known,

@@ -1,13 +1,41 @@
 #include "exporters/backup-status/verdict/verdict.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "common/system/state_files.h"
 #include "exporters/backup-status/verdict/steps.h"
 
+namespace {
+
+std::optional<RunReport> FailureIn(const Sources& sources) {
+  if (!sources.finished_report) return sources.saved_failure;
+  return sources.finished_report->failed() ? sources.finished_report : std::nullopt;
+}
+
+JsonValue EncodeFailure(const std::optional<RunReport>& run) {
+  if (!run) return JsonObject{};
+  return JsonObject{
+      {"started", run->started}, {"finished", run->finished}, {"exit_code", run->exit_code}, {"message", run->message}};
+}
+
+std::optional<RunReport> DecodeFailure(JsonView saved) {
+  const std::optional<double> started = saved["started"].Number();
+  if (!started) return std::nullopt;
+  const double finished = saved["finished"].Number().value_or(0);
+  return RunReport{.started = *started,
+                   .finished = finished,
+                   .exit_code = static_cast<int>(saved["exit_code"].Integer().value_or(0)),
+                   .died = finished == 0,
+                   .message = std::string(saved["message"].String().value_or(""))};
+}
+
+}  // namespace
+
 Backup::Backup(BackupOptions options) { Configure(std::move(options)); }
 
 void Backup::Configure(BackupOptions options) {
+  held_wal_.reset();
   sources_.Configure(options_, options);
   files_.Configure(options.files);
   options_ = std::move(options);
@@ -29,19 +57,70 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     read_queue_.clear();
     files_.ForgetOldAttempts(now);
     sources_.Observe(*place, options_, end);
+    const bool lists_backups =
+        !options_.pgbackrest && !options_.places.empty() && place->place == options_.places[0].name;
+    if (lists_backups && (place->listing || absl::IsNotFound(place->status))) ReleaseHeldWal(evidence.begin);
   } else if (auto* contents = std::get_if<ContentsLook>(&evidence.seen)) {
     ObserveContents(*contents, end);
   } else if (auto* run = std::get_if<RunReport>(&evidence.seen)) {
     ObserveRun(*run, end);
   } else if (auto* report = std::get_if<ReportLook>(&evidence.seen)) {
     sources_.Observe(*report, options_, end);
+    RenewAtDeadlines(now);
   } else if (auto* pgbackrest = std::get_if<PgbackrestLook>(&evidence.seen)) {
     // A poll that hung may return after a reload has removed its source.
-    if (options_.pgbackrest) sources_.pgbackrest.Observe(pgbackrest->status, pgbackrest->info, end);
+    if (options_.pgbackrest) ObservePgbackrest(*pgbackrest, end);
+    if (pgbackrest->info && pgbackrest->info == sources_.pgbackrest.Last()) ReleaseHeldWal(evidence.begin);
   } else if (auto* wal = std::get_if<WalLook>(&evidence.seen)) {
-    if (options_.wal) sources_.Observe(*wal, end);
+    if (options_.wal) ObserveWal(*wal, end);
   }
+  if (!std::holds_alternative<ReportLook>(evidence.seen)) next_deadline_.reset();
   RequestSaveIfDue(now);
+}
+
+void Backup::ObservePgbackrest(const PgbackrestLook& look, const Now& end) {
+  const std::optional<double> before = sources_.pgbackrest_success_at;
+  sources_.Observe(look, end);
+  saved_revision_ += sources_.pgbackrest_success_at != before;
+}
+
+// An expire deletes backups together with their WAL. Beside an older list of the backups, that looks like a loss.
+void Backup::ObserveWal(const WalLook& look, const Now& end) {
+  const bool has_backup_list = options_.pgbackrest ? sources_.pgbackrest.Current(end) != nullptr
+                                                   : !sources_.places.empty() && sources_.places[0].Current(end);
+  const auto before = sources_.wal.Last();
+  const WalLoss loss = has_backup_list && before && look.archive ? LossBetween(*before, *look.archive) : WalLoss::kNone;
+  if (loss != WalLoss::kNone && !held_wal_) ++looks_revision_;
+  if (loss == WalLoss::kOldest) {
+    if (!held_wal_) held_wal_.emplace(look, end);
+    sources_.Observe(WalLook{look.status, nullptr, look.server_status}, end);
+  } else {
+    held_wal_.reset();
+    sources_.Observe(look, end);
+  }
+}
+
+void Backup::ReleaseHeldWal(Instant backups_listed_from) {
+  if (!held_wal_ || backups_listed_from < held_wal_->second.at) return;
+  sources_.Observe(held_wal_->first, held_wal_->second);
+  held_wal_.reset();
+}
+
+// A backup or a segment may have arrived in time, but after the last listing. The polls of the report serve as a clock.
+void Backup::RenewAtDeadlines(const Now& now) {
+  if (next_deadline_ && now.unix_seconds <= *next_deadline_) return;
+  const BackupSnapshot snapshot = Snapshot(now);
+  std::vector<double> deadlines;
+  if (snapshot.punctuality) deadlines.push_back(snapshot.punctuality->deadline);
+  if (snapshot.wal) deadlines.push_back(snapshot.wal->newest + Seconds(options_.wal->max_age));
+  next_deadline_ = std::numeric_limits<double>::infinity();
+  for (const double deadline : deadlines) {
+    if (deadline >= now.unix_seconds)
+      next_deadline_ = std::min(*next_deadline_, deadline);
+    else if (deadlines_checked_at_ && deadline >= *deadlines_checked_at_)
+      ++looks_revision_;
+  }
+  deadlines_checked_at_ = now.unix_seconds;
 }
 
 void Backup::ObserveContents(const ContentsLook& look, const Now& end) {
@@ -54,11 +133,20 @@ void Backup::ObserveContents(const ContentsLook& look, const Now& end) {
 
 void Backup::ObserveRun(const RunReport& run, const Now& end) {
   // Without files or pgBackRest the report is the only evidence, and is remembered as a file without a name.
-  if (options_.HasOnlyReports() && !run.running() && !run.failed())
-    saved_revision_ += files_.known().Add({"", 1, run.finished, run.started, ""}, {FileState::kValid, 1});
+  auto remember = [&](double started, double finished) {
+    if (options_.HasOnlyReports())
+      saved_revision_ += files_.known().Add({"", 1, finished, started, ""}, {FileState::kValid, 1});
+  };
+  const KnownFiles::Files& known = files_.known().all();
+  if (!run.running() && !run.failed())
+    remember(run.started, run.finished);
+  else if (run.last_success > (known.empty() ? 0 : known.rbegin()->second.file.modified + 1))
+    remember(run.last_success, run.last_success);
   const auto previous = sources_.report.Last();
   if (previous && previous->running() && !run.running()) ++looks_revision_;
+  const std::optional<RunReport> failure = FailureIn(sources_);
   sources_.Observe(run, end);
+  saved_revision_ += FailureIn(sources_) != failure;
   read_queue_.clear();
 }
 
@@ -138,6 +226,8 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
   snapshot.report_health = sources_.report.Health(now);
   snapshot.pgbackrest_health = sources_.pgbackrest.Health(now);
   snapshot.pgbackrest = sources_.pgbackrest.Current(now);
+  if (snapshot.pgbackrest)
+    snapshot.repositories = CompareRepositories(*snapshot.pgbackrest, options_.pgbackrest->max_lag);
   snapshot.wal_health = sources_.wal.Health(now);
   if (sources_.wal.Current(now)) snapshot.wal_server_health = SourceHealth{sources_.wal_server};
   const Inventory inventory = JudgeFiles(now, snapshot.places);
@@ -169,6 +259,8 @@ std::string Backup::Save(const Now&) const {
   const JsonObject json = {{"version", 1},
                            {"reader", KnownFiles::kReaderVersion},
                            {"watched_since", watched_since_},
+                           {"pgbackrest_success_at", sources_.pgbackrest_success_at},
+                           {"failed_run", EncodeFailure(FailureIn(sources_))},
                            {"files", files_.known().Save()}};
   return JsonValue(json).text() + "\n";
 }
@@ -177,6 +269,8 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   auto json = ParseState(saved);
   if (!json.ok()) return json.status();
   files_.known().Restore(json->view()["files"], json->view()["reader"].Integer().value_or(1));
+  if (options_.pgbackrest) sources_.pgbackrest_success_at = json->view()["pgbackrest_success_at"].Number();
+  sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);
   const auto since = json->view()["watched_since"].Number();
   if (since && *since > 0 && *since <= now.unix_seconds) watched_since_ = since;
   last_step_ = now;

@@ -39,15 +39,18 @@ class Backup {
   absl::Status Restore(const std::string& saved, const Now& now);
 
   Pace pace() const { return Pace::kCalm; }
-  int looks_revision() const {
-    return looks_revision_;
-  }  // Grows when a run ends, so that its files are listed at once.
+  // Grows when the listings may be out of date: a run has ended, WAL was deleted, or a deadline has passed.
+  int looks_revision() const { return looks_revision_; }
   int targets_revision() const { return targets_revision_; }
   int saved_revision() const { return saved_revision_; }
 
  private:
   void ObserveRun(const RunReport& run, const Now& end);
   void ObserveContents(const ContentsLook& look, const Now& end);
+  void ObservePgbackrest(const PgbackrestLook& look, const Now& end);
+  void ObserveWal(const WalLook& look, const Now& end);
+  void ReleaseHeldWal(Instant backups_listed_from);
+  void RenewAtDeadlines(const Now& now);
   void RequestSaveIfDue(const Now& now);
   std::vector<const BackupFile*> FilesToRead(const Now& now) const;
   void RemoveNeedlessDownloads(std::vector<const BackupFile*>& files, const Now& now) const;
@@ -59,6 +62,10 @@ class Backup {
   FileTracker files_;
   // Points into the primary listing, with the next file last. It spares a search through all files after each read.
   std::vector<const BackupFile*> read_queue_;
+  // A listing of the archive after an expire, with its end. It waits for a later listing of the backups.
+  std::optional<std::pair<WalLook, Now>> held_wal_;
+  std::optional<double> next_deadline_;  // Infinity if there is none. It is unset when it must be computed anew.
+  std::optional<double> deadlines_checked_at_;
   std::optional<double> watched_since_;
   Now last_step_{};
   std::size_t unsaved_files_ = 0;

@@ -3,6 +3,7 @@
 // through the real content checks and evaluator, and promtool runs the real rules on the resulting series.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 
 #include "absl/strings/str_format.h"
@@ -47,7 +48,7 @@ const std::vector<Fault> kFaults = {{"none", kAny, "", 0},
                                     {"file_is_cut", kSizedFiles, "BackupFailed", kFileIsRead},
                                     {"file_is_an_error", kSizedFiles, "BackupFailed", kFileIsRead},
                                     {"file_is_unreadable", kFiles, "BackupUnreadable", kFileIsRead + 15},
-                                    {"all_deleted", kFiles, "BackupNoneLeft", kStep + 1},
+                                    {"all_deleted", kOwnStore, "BackupNoneLeft", kStep + 1},
                                     {"old_deleted", kOwnStore, "BackupRetention", kStep + 60},
                                     {"disk_is_full", kFiles, "BackupDiskRoom", kStep + 15},
                                     {"disk_hangs", kFiles, "BackupPlaceUnreadable", kExpiry + 15},
@@ -102,27 +103,51 @@ std::vector<Kind> Kinds() {
           {"reports", "", ""}};
 }
 
+// The simulations meet the same few files thousands of times.
+Finding Checked(const std::string& name, const std::string& bytes) {
+  static std::map<std::pair<std::string, std::string>, Finding> findings;
+  const auto [entry, is_new] = findings.try_emplace({name, bytes});
+  if (!is_new) return entry->second;
+  ContentsCheck check(name, Contents::kNamed);
+  check.Add(bytes);
+  return entry->second = check.Finish();
+}
+
 class Simulation {
  public:
   Simulation(const Kind& kind, const Fault& fault, std::mt19937& random)
       : kind_(kind), fault_(fault), restarts_at_(random() % 2 == 0 ? 4 * kStep : kEnd + 1), w_(Config(random)) {}
   std::string name() const { return kind_.name + "-" + fault_.name; }
 
-  Page Scrape(int minute) {
-    minute_ = minute;
-    if (minute == restarts_at_) {
-      const std::string state = w_.backup.Save(HourNow(hour()));
-      w_.backup = Backup(w_.backup.options());
-      EXPECT_TRUE(w_.backup.Restore(state, HourNow(hour())).ok());
+  // Returns the alert and grade of the status at the end. `order` shuffles the polls of each step.
+  std::pair<std::string, Grade> SettledVerdict(int restarts_at, bool keeps_state, std::mt19937& order) {
+    restarts_at_ = restarts_at;
+    keeps_state_ = keeps_state;
+    for (int minute = 0; minute <= kEnd; minute += kStep) {
+      std::shuffle(polls_.begin(), polls_.end(), order);
+      Advance(minute);
     }
-    if (!Is("report_hangs")) PollReport();
-    if (kind_.Has(kFiles)) PollPlaces();
-    if (kind_.Has(kWal) && !Is("wal_hangs")) PollWal();
-    if (kind_.Has(kPgbackrest) && !Is("pgbackrest_hangs")) PollPgbackrest();
+    const ReportCard card = w_.Card(hour());
+    return {card.runbook, card.grade};
+  }
+
+  Page Scrape(int minute) {
+    Advance(minute);
     return w_.Show(hour());
   }
 
  private:
+  void Advance(int minute) {
+    minute_ = minute;
+    if (minute == restarts_at_) {
+      const std::string state = w_.backup.Save(HourNow(hour()));
+      w_.backup = Backup(w_.backup.options());
+      EXPECT_TRUE(!keeps_state_ || w_.backup.Restore(state, HourNow(hour())).ok());
+      w_.Post(hour(), ReportLook{});  // ReportEye begins with this.
+    }
+    for (const auto poll : polls_) (this->*poll)();
+  }
+
   std::string Config(std::mt19937& random) const {
     auto source = [&](const std::string& name) {
       return absl::StrFormat("interval: %dm, ", kStep) +
@@ -156,9 +181,13 @@ class Simulation {
   }
 
   void PollReport() {
+    if (Is("report_hangs")) return;
     if (Is("report_is_garbage")) return w_.Post(hour(), ReportLook{absl::DataLossError("not JSON")});
     const int run = Is("run_fails") ? kFaultAt : Runs().back();
-    w_.Run(hour(), {.started = Unix(run), .finished = Unix(run + 1), .exit_code = Is("run_fails")});
+    w_.Run(hour(), {.started = Unix(run),
+                    .finished = Unix(run + 1),
+                    .exit_code = Is("run_fails"),
+                    .last_success = Unix(Runs().back() + 1)});
   }
 
   void Poll(const std::string& place, const std::vector<BackupFile>& files) {
@@ -171,6 +200,7 @@ class Simulation {
   }
 
   void PollPlaces() {
+    if (!kind_.Has(kFiles)) return;
     std::vector<BackupFile> files;
     std::vector<BackupFile> copies;
     for (int run : Runs()) {
@@ -183,9 +213,8 @@ class Simulation {
     Poll("copy", copies);
     while (const auto file = w_.backup.NextToRead(HourNow(hour()))) {
       const int run = static_cast<int>((file->start - kMidnight) / 60);
-      ContentsCheck check(file->name, Contents::kNamed);
-      check.Add(BytesOf(run));
-      Finding finding = Affects("file_is_unreadable", run) ? Finding{FileState::kUnreadable} : check.Finish();
+      Finding finding = Affects("file_is_unreadable", run) ? Finding{FileState::kUnreadable}
+                                                           : Checked("a" + kind_.ending, BytesOf(run));
       // Each run has new data, and Barman's is not simulated.
       if (finding.data_time) finding.data_time = Unix(run);
       if (kind_.name == "barman" && finding.state == FileState::kNotCheckable && BytesOf(run) == kind_.bytes)
@@ -197,6 +226,7 @@ class Simulation {
   }
 
   void PollWal() {
+    if (!kind_.Has(kWal) || Is("wal_hangs")) return;
     if (Is("wal_is_denied")) return w_.Post(hour(), WalLook{absl::PermissionDeniedError("denied"), nullptr});
     auto archive = std::make_shared<WalArchive>();
     const int first = Is("wal_start_deleted") ? kFaultAt + 1 : kFirstRun;
@@ -208,9 +238,10 @@ class Simulation {
   }
 
   void PollPgbackrest() {
+    if (!kind_.Has(kPgbackrest) || Is("pgbackrest_hangs")) return;
     PgbackrestInfo info;
     if (Is("pgbackrest_is_denied")) info.status = absl::PermissionDeniedError("denied");
-    for (int run : info.status.ok() ? Runs() : std::vector<int>())
+    for (int run : info.status.ok() && !Is("all_deleted") ? Runs() : std::vector<int>())
       info.backups.push_back(
           {.start = Unix(run), .stop = Unix(run + 1), .first_wal = SegmentName(run), .last_wal = SegmentName(run)});
     w_.Pgbackrest(hour(), info);
@@ -218,7 +249,10 @@ class Simulation {
 
   const Kind& kind_;
   const Fault& fault_;
-  const int restarts_at_;
+  std::vector<void (Simulation::*)()> polls_ = {&Simulation::PollReport, &Simulation::PollWal, &Simulation::PollPlaces,
+                                                &Simulation::PollPgbackrest};
+  int restarts_at_;
+  bool keeps_state_ = true;
   int minute_ = 0;
   Watched w_;
 };
@@ -279,6 +313,24 @@ TEST(BackupAlerts, EveryFaultOfEveryKindOfBackupFiresInTime) {
       RunCommand({"promtool", "test", "rules", directory / "test.yml"}, Deadline::In(std::chrono::minutes(10)));
   EXPECT_EQ(promtool.code, 0) << promtool.output;
   std::cout << cases << " cases\n";
+}
+
+TEST(BackupMemory, NeitherARestartNorTheOrderOfPollsChangesTheVerdict) {
+  std::mt19937 random(68);
+  for (const Kind& kind : Kinds())
+    for (const Fault& fault : kFaults) {
+      if (!kind.Has(fault.needs)) continue;
+      const auto seed = random();
+      auto verdict = [&](int restarts_at, bool keeps_state) {
+        std::mt19937 same_configuration(seed);
+        return Simulation(kind, fault, same_configuration).SettledVerdict(restarts_at, keeps_state, random);
+      };
+      const int restart = kStep * static_cast<int>(random() % ((kEnd - kExpiry) / kStep));
+      SCOPED_TRACE(absl::StrFormat("%s, %s, restart in minute %d", kind.name, fault.name, restart));
+      const auto expected = verdict(kEnd + 1, true);
+      EXPECT_EQ(verdict(restart, true), expected);
+      EXPECT_EQ(verdict(restart, false).first.empty(), expected.first.empty());
+    }
 }
 
 }  // namespace alerts_property_test

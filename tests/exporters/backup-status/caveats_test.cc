@@ -105,6 +105,7 @@ TEST(Caveats, AnEncryptedBaseBackupWithoutItsBackupHistoryFile) {
   w.Post(21, WalLook{absl::OkStatus(), archive});
   EXPECT_FALSE(HasCaveat(w, 21));
   w.Wal(21, {18, 19});
+  w.List(21, "disk", {FileOf(10)});
   ExpectReported(w, 21, "may not reach back to " + FileOf(10).name);
   EXPECT_TRUE(w.Show(21).Is("backup_wal_missing_segments", {}, 0));
 

@@ -162,4 +162,81 @@ TEST(RepositoryListing, YieldsTheFilesWhereverTheOutputIsSplit) {
   }
 }
 
+constexpr char kStanza[] = "backups: [{name: a, schedule: {every: 1d}, pgbackrest: {stanza: a}}]";
+
+PgbackrestBackup BackupAt(int hour, int repo = 1) {
+  const std::string segment = WalName(1, hour, 16 << 20);
+  const double start = kMidnight + 3600.0 * hour;
+  return {.repo = repo, .start = start, .stop = start + 60, .first_wal = segment, .last_wal = segment};
+}
+
+TEST(Pgbackrest, AnUnreachableRepositoryIsNotAnEmptyOne) {
+  for (const auto& others : {std::vector<PgbackrestBackup>(), {BackupAt(600, 2)}}) {
+    Watched w(kStanza);
+    w.Pgbackrest(1, {{}, {BackupAt(0)}});
+    w.Pgbackrest(721, {{}, {BackupAt(720)}});
+    for (const double hour : {721.1, 722.0, 800.0}) {
+      w.Pgbackrest(hour, {absl::UnknownError("no such host"), others, false, {{1, false}, {2, !others.empty()}}});
+      const Page page = w.Show(hour);
+      EXPECT_GT(page.Get("backup_deadline_timestamp_seconds").value_or(1e12), HourNow(hour).unix_seconds);
+      EXPECT_NE(page.Get("backup_restorable"), 0);
+      EXPECT_EQ(w.Card(hour).runbook, "BackupPlaceUnreadable");
+    }
+  }
+}
+
+TEST(Pgbackrest, AWipedRepositoryLeavesNoBackup) {
+  for (const std::string status : {R"(1,"message":"missing stanza path")",
+                                   R"(99,"message":"[FileMissingError] unable to load info file 'archive.info'")"}) {
+    Watched w(kStanza);
+    w.Pgbackrest(1, {{}, {BackupAt(0)}});
+    w.Pgbackrest(720,
+                 *ReadPgbackrestInfo(R"([{"name":"a","repo":[{"key":1,"status":{"code":)" + status + "}}]}]", "a"));
+    EXPECT_EQ(w.Show(720).Get("backup_restorable"), 0);
+    EXPECT_EQ(w.Card(720).runbook, "BackupNoneLeft");
+  }
+}
+
+TEST(Pgbackrest, EachRepositoryNeedsACurrentBackup) {
+  auto alert_with = [](const PgbackrestBackup& second, const std::string& state) {
+    Watched w(kStanza);
+    w.Pgbackrest(721, {{}, {second, BackupAt(720)}, false, {{1, true}, {2, true}}});
+    EXPECT_TRUE(w.Show(721).Is("backup_copies", {{"place", "pgBackRest repo2"}, {"state", state}}, 1)) << state;
+    return w.Card(721).runbook;
+  };
+  PgbackrestBackup weekly = BackupAt(720 - 7 * 24, 2);
+  EXPECT_EQ(alert_with(weekly, "present"), "");
+  EXPECT_EQ(alert_with(BackupAt(720 - 9 * 24, 2), "late"), "BackupCopiesLate");
+  weekly.data.state = FileState::kIncomplete;
+  EXPECT_EQ(alert_with(weekly, "different"), "BackupCopiesLate");
+}
+
+TEST(Pgbackrest, DeletedWalIsJudgedByALaterListOfBackups) {
+  for (const bool has_expired : {true, false}) {
+    Watched w("backups: [{name: a, pgbackrest: {stanza: a}, wal: {directory: /wal}}]");
+    w.Pgbackrest(4, {{}, {BackupAt(1)}});
+    w.Wal(4, {1, 2, 3});
+    w.Wal(4.02, {3, 4});
+    w.Wal(4.03, {3, 4});
+    EXPECT_EQ(w.Show(4.03).Get("backup_restorable"), 1);
+    EXPECT_EQ(w.backup.looks_revision(), 1);
+    w.Pgbackrest(4.04, {{}, {BackupAt(has_expired ? 4 : 1)}});
+    EXPECT_EQ(w.Show(4.04).Get("backup_restorable"), has_expired ? 1 : 0);
+  }
+}
+
+TEST(Pgbackrest, ABackupThatExpiresDuringAPollIsNotReported) {
+  TemporaryDirectory directory;
+  for (const std::string label : {"old", "new"})
+    WriteText(directory / label, R"([{"name":"a","status":{"code":0},"backup":[{"label":")" + label + R"("}]}])");
+  PgbackrestOptions options;
+  options.stanza = "a";
+  options.timeout = 20s;
+  options.command = {"sh", "-c",
+                     "cd " + directory.path() + "; case $* in *info) cat old; cp new old ;; *) echo {} ;; esac"};
+  const auto board = std::make_shared<RecordingBoard>();
+  PgbackrestEye(board, options).Look(Deadline::In(20s));
+  EXPECT_EQ(std::get<PgbackrestLook>(board->last->seen).info->backups.at(0).label, "new");
+}
+
 }  // namespace pgbackrest_test

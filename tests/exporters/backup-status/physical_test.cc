@@ -458,7 +458,7 @@ TEST_F(PhysicalTest, ATimelineFromATestRestoreIsNamedAsTheCause) {
 TEST_F(PhysicalTest, AStanzaWithoutBackupsHasNone) {
   Write("", {{"info.json", R"([{"name":"s","status":{"code":2,"message":"no valid backups"}}])"}});
   EXPECT_THAT(Polling("pgbackrest: {stanza: s, info_file: " + directory_ / "info.json" + "}").Result(),
-              Says("none, lost. The exporter finds nothing in pgBackRest", "no valid backups"));
+              Says("none, lost. There is no backup of orders", "no valid backups"));
 }
 
 TEST_F(PhysicalTest, WhatWasFoundSurvivesARestart) {

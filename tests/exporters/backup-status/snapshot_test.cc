@@ -406,14 +406,14 @@ TEST(BackupSnapshot, APgbackrestBackupNeedsItsOwnWal) {
     Watched w("backups: [{name: orders, pgbackrest: {stanza: orders}, wal: {directory: /wal}}]");
     w.Pgbackrest(hour, info);
     w.Wal(hour, segments);
-    return PageOf(w, hour).next.title == "All data could be restored";
+    return PageOf(w, hour).next.title;
   };
-  EXPECT_TRUE(could({1, 2, 3, 4, 5, 6}));
-  EXPECT_TRUE(could({1, 2, 3}, 2.1));  // the archive was read before the rest came
-  EXPECT_TRUE(could({3, 4, 6}));       // up to there
+  EXPECT_EQ(could({1, 2, 3, 4, 5, 6}), "All data could be restored");
+  EXPECT_EQ(could({1, 2, 3}, 2.1), "All data could be restored");  // the archive was read before the rest came
+  EXPECT_EQ(could({3, 4, 6}), "The newest data of these could not be restored: orders");
   for (const std::vector<std::uint64_t>& without :
        {std::vector<std::uint64_t>{2, 4, 5}, {1, 2, 3}, {2, 3, 5, 6}, {1, 2, 5}, {5, 6}})
-    EXPECT_FALSE(could(without));
+    EXPECT_EQ(could(without), "These could not be restored: orders");
 }
 
 TEST(BackupSnapshot, TwoDumpsWithTheSameTimeHaveTheSameData) {

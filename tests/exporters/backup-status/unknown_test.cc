@@ -193,6 +193,7 @@ TEST(DeletedWal, IsCountedFromTheStartOfTheBaseBackup) {
     w.Wal(21, {10, 11, 12});
     EXPECT_TRUE(w.Show(21).Is("backup_wal_missing_segments", {}, 0)) << name;
     w.Wal(21, {18, 19});
+    w.List(21, "disk", {file});
     EXPECT_TRUE(w.Show(21).Is("backup_wal_missing_segments", {}, 8)) << name;
     EXPECT_TRUE(w.Show(21).Is("backup_restorable", {}, holds_own_wal)) << name;
     EXPECT_EQ(w.Card(21).runbook, holds_own_wal ? "BackupWalGap" : "BackupNoneLeft") << name;

@@ -134,10 +134,44 @@ TEST_F(WalTest, ATimelineMayEndInTheSegmentInWhichItBegan) {
   EXPECT_EQ(Follow({{1, 5, 1060}}).first_missing, "000000010000000000000008");
 }
 
-TEST_F(WalTest, WithoutItsHistoryATimelineBeginsWithItsFirstSegment) {
+TEST_F(WalTest, WithAnOpaqueHistoryATimelineBeginsWithItsFirstSegment) {
   Have(1, 3, 12);
   Have(2, 10, 20);
+  archive_.opaque_histories = {2};
   EXPECT_EQ(Follow({{1, 5, 1060}}).missing, 0u);
+}
+
+TEST_F(WalTest, ALostHistoryFileEndsTheRecoveryOfEarlierBackups) {
+  Have(1, 3, 9);
+  Have(3, 10, 20);
+  archive_.branches[3] = {1, 10 * archive_.segment_bytes};
+  const WalChain chain = Follow({{1, 5, 1060}});
+  EXPECT_EQ(chain.missing, 1u);
+  EXPECT_EQ(chain.first_missing, "00000002.history");
+  EXPECT_EQ(chain.recoverable_until, 1090);
+  EXPECT_EQ(Follow({{1, 5, 1060}}, 1201).missing, 0u) << "it may still arrive";
+  EXPECT_EQ(Follow({{1, 5, 1060}, {3, 12, 1130}}).missing, 0u);
+}
+
+TEST_F(WalTest, ATimelineThatThePrimaryHasOvertakenIsADeadEnd) {
+  Have(1, 3, 20);
+  Have(2, 10, 11);
+  archive_.branches[2] = {1, 10 * archive_.segment_bytes};
+  const WalChain chain = Follow({{1, 5, 1060}});
+  EXPECT_EQ(chain.dead_end, 2u);
+  EXPECT_EQ(chain.missing, 1u);
+  EXPECT_EQ(chain.recoverable_until, 1090);
+  EXPECT_EQ(chain.newest, 1200);
+  // After a real recovery to an earlier time, the new timeline has the latest segment.
+  archive_.segments[2][12] = 1300;
+  EXPECT_EQ(Follow({{1, 5, 1060}}).missing, 0u);
+}
+
+TEST_F(WalTest, AStrayHistoryFileSpoilsLaterBackups) {
+  Have(1, 3, 20);
+  archive_.branches[2] = {1, 10 * archive_.segment_bytes};
+  EXPECT_EQ(Follow({{1, 5, 1060}}).missing, 0u);
+  EXPECT_EQ(Follow({{1, 15, 1160}}).dead_end, 2u);
 }
 
 TEST_F(WalTest, SegmentsMayComeInAnyOrderForAWhile) {

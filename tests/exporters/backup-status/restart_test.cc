@@ -1,0 +1,73 @@
+// The same facts give the same verdict, whatever the exporter remembers and however old its listings are.
+#include "tests/exporters/backup-status/replay.h"
+
+namespace restart_test {
+
+constexpr char kReports[] = "backups: [{name: a, schedule: {every: 1d}}]";
+
+double Unix(double hour) { return HourNow(hour).unix_seconds; }
+
+TEST(Restart, AnEmptyFolderNeedsNoMemory) {
+  Watched w;
+  w.List(1, "disk", {});
+  w.List(1, "vault", {});
+  EXPECT_EQ(w.Card(1).runbook, "BackupNoneLeft");
+}
+
+TEST(Restart, AHangingRunStaysOverdueWithoutState) {
+  for (auto& [last_success, alert] : {std::pair(Unix(0), "BackupMissed"), std::pair(0.0, "BackupNeverSucceeded")}) {
+    Watched w(kReports);
+    w.Run(72, {.started = Unix(24), .last_success = last_success});
+    EXPECT_EQ(w.Card(72).runbook, alert);
+  }
+}
+
+TEST(Restart, ASavedFailureStandsUntilARunSucceeds) {
+  Watched before(kReports);
+  before.Run(2, {.started = Unix(1), .finished = Unix(2), .exit_code = 3});
+  for (const bool has_succeeded : {false, true}) {
+    Watched w(kReports);
+    ASSERT_TRUE(w.backup.Restore(before.backup.Save(HourNow(2)), HourNow(5)).ok());
+    w.Run(5, {.started = Unix(4), .last_success = has_succeeded ? Unix(3) : 0});
+    EXPECT_EQ(w.Show(5).Get("backup_last_run_success"), has_succeeded ? 1 : 0);
+  }
+}
+
+TEST(Restart, ARunningReportRevealsTheFailureBeforeIt) {
+  for (auto& [more, has_failed] : {std::pair(R"(,"successes_in_row":0})", true),
+                                   std::pair(R"(,"successes_in_row":1})", false), std::pair("}", false)}) {
+    const RunReport run =
+        *ReadRunReport(R"({"started_at":1699923000,"last_success_at":1699920000)" + std::string(more));
+    Watched w(kReports);
+    w.Run(1, run);
+    EXPECT_EQ(w.Show(1).Get("backup_last_run_success"), has_failed ? 0 : 1) << more;
+    Drills drills({{"a"}});
+    drills.Step({{"report", HourNow(1).at, HourNow(1).at}, "a", run}, HourNow(1));
+    EXPECT_EQ(drills.reports().at("a").failed(), has_failed) << more;
+  }
+}
+
+TEST(OldListing, IsRenewedOnceWhenTheDeadlinePasses) {
+  Watched w;
+  w.List(6.99, "disk", {FileOf(0)});
+  for (const double hour : {6.99, 6.999, 7.001, 7.002}) {
+    w.Post(hour, ReportLook{});
+    EXPECT_EQ(w.backup.looks_revision(), hour > 7 ? 1 : 0) << hour;
+    w.List(hour, "vault", {});
+  }
+}
+
+TEST(OldListing, AFileThatWasCompleteInTimeMaySettleAfterTheDeadline) {
+  Watched w;
+  w.List(1, "disk", {FileOf(0)});
+  w.Read(1, FileOf(0));
+  BackupFile file = FileOf(6);
+  for (auto& [modified, alert] : {std::pair(6.99, ""), std::pair(7.04, "BackupMissed")}) {
+    file.modified = Unix(modified);
+    w.List(7.05, "vault", {FileOf(0)});
+    w.List(7.05, "disk", {FileOf(0), file});
+    EXPECT_EQ(w.Card(7.05).runbook, alert);
+  }
+}
+
+}  // namespace restart_test
