@@ -28,6 +28,7 @@ std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now) 
     }
     Forecast forecast{"backup", name, scenario.by, scenario.name};
     forecast.machine = scenario.machine;
+    forecast.site = scenario.site;
     forecasts.push_back(std::move(list).Conclude(std::move(forecast)));
   }
   return forecasts;

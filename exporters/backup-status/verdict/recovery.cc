@@ -6,6 +6,7 @@
 #include <unordered_set>
 
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/machines.h"
 #include "common/forecast/without.h"
 #include "exporters/backup-status/listed_file.h"
 
@@ -137,6 +138,11 @@ std::string MachineWith(const SourceOptions& source) {
   return server.ok() ? MachineOf(server->host) : "";
 }
 
+std::string SiteOf(const PlaceOptions& place) {
+  const std::optional<DeclaredMachine> machine = FindMachine(MachineWith(place.source));
+  return machine && !machine->site.empty() ? machine->site : place.target_site;
+}
+
 std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
                                       const BackupSnapshot& snapshot) {
   std::map<std::pair<std::string_view, std::string>, PlaceSet> failures;
@@ -144,7 +150,8 @@ std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const Newe
     const PlaceOptions& place = snapshot.options.places[i];
     failures[{"part", "place " + place.name}].set(i);
     if (const std::string machine = MachineWith(place.source); !machine.empty()) failures[{"machine", machine}].set(i);
-    if (!place.target_site.empty()) failures[{"site", place.target_site}].set(i);
+    for (const std::string& site : {place.target_site, SiteOf(place)})
+      if (!site.empty()) failures[{"site", site}].set(i);
   }
   // pgBackRest does not report where its repositories are, so they may be affected too.
   const Tri pgbackrest = snapshot.options.pgbackrest ? Tri() : Tri(false);
@@ -154,6 +161,7 @@ std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const Newe
     LossScenario scenario{what.first, what.second, "", {has_valid_backup, run.RecoveryPoint(~failed)}, std::nullopt};
     for (std::size_t i = 0; i < snapshot.places.size(); ++i) {
       if (failed[i] && scenario.by == "part") scenario.machine = MachineWith(snapshot.options.places[i].source);
+      if (failed[i] && scenario.by != "site") scenario.site = SiteOf(snapshot.options.places[i]);
       if (const auto& listed_at = snapshot.places[i].listed_at; !failed[i] && listed_at)
         scenario.listed_at = std::min(scenario.listed_at.value_or(*listed_at), *listed_at);
     }

@@ -88,6 +88,7 @@ struct LossScenario {
   std::string machine;  // Of a place, if it is known.
   Recovery remaining;
   std::optional<double> listed_at;  // The oldest listing of the remaining places.
+  std::string site{};               // Of a place or machine, if it is known.
 };
 
 struct BackupSnapshot {

@@ -2,8 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/backup-status/page/page.h"
+#include "common/endpoint/machines.h"
 #include "exporters/backup-status/forecast/forecast.h"
+#include "exporters/backup-status/page/page.h"
 #include "tests/exporters/backup-status/replay.h"
 
 namespace forecast_test {
@@ -114,6 +115,15 @@ TEST(BackupForecasts, ManyBackupsWithASinglePlaceShareOneRow) {
   ASSERT_EQ(forecasts.size(), 1u);
   EXPECT_EQ(forecasts[0].after, After::kByHand);
   EXPECT_EQ(forecasts[0].scope, "db0 and 34 more backups");
+}
+
+TEST(BackupSites, ABucketFailsWithTheSiteOfItsMachine) {
+  DeclareMachines({{"store", "cloud", {"10.0.0.2"}}});
+  Watched w("backups: [{name: a, places: [{name: s3, s3: {url: 'http://10.0.0.2:9000', bucket: b}}]}]");
+  const std::vector<Forecast> forecasts = ForecastsOf(w.backup.Snapshot(HourNow(1)), HourNow(1));
+  DeclareMachines({});
+  EXPECT_EQ(forecasts.size(), 3u);
+  for (const Forecast& forecast : forecasts) EXPECT_EQ(forecast.by == "site" ? forecast.gone : forecast.site, "cloud");
 }
 
 }  // namespace forecast_test
