@@ -9,6 +9,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # False alarms: on std::optional, and that _FORTIFY_SOURCE does nothing without optimisation.
   target_compile_options(test_flags INTERFACE -Wno-maybe-uninitialized -Wno-cpp)
 endif()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)  # The headers of a test cost as much as its code.
 precompile(test_headers test_flags <regex> <random> <gmock/gmock.h> <gtest/gtest.h>)
 
 # checks(NAME LABEL... COMMAND WORD... [PROPERTIES NAME VALUE...]): a test. README.md explains the labels.
