@@ -108,19 +108,20 @@ TEST(Rules, RoomsIncludeOnlyWhatTheyMay) {
   });
 }
 
-// A verdict touches neither network nor clock, so that recordings can be replayed through it: whatever it includes,
-// and what that includes, knows no eye, no page and no socket.
-TEST(Rules, VerdictsIncludeNeitherEyesNorPagesNorNetwork) {
+// Checks that the files of this folder of each exporter include neither the network nor one of the `later` folders, also
+// through other headers. Returns the number of files.
+int ExpectNoIncludeOf(const std::string& folder, const std::vector<std::string>& later) {
   std::map<std::string, std::vector<std::string>> includes;
   ForEachInclude([&](const Source& s, const std::string& included) { includes[s.path].push_back(included); });
-  auto forbidden = [](const std::string& path) {
-    if (path.find("/eyes/") != path.npos || path.find("/page/") != path.npos || path == "common/dns/client.h") return true;
+  auto forbidden = [&](const std::string& path) {
+    const bool is_later = std::any_of(later.begin(), later.end(), [&](auto& one) { return path.find(one) != path.npos; });
+    if ((is_later && path.starts_with("exporters/")) || path == "common/dns/client.h") return true;
     return std::any_of(std::begin(kNetwork), std::end(kNetwork), [&](auto& room) { return path.starts_with(room); });
   };
-  int verdicts = 0;
+  int files = 0;
   for (auto& source : All()) {
-    if (!source.In("exporters") || source.path.find("/verdict/") == source.path.npos) continue;
-    ++verdicts;
+    if (!source.In("exporters") || source.path.find(folder) == source.path.npos) continue;
+    ++files;
     std::set<std::string> seen = {source.path};
     for (std::vector<std::string> open = {source.path}; !open.empty();) {
       const std::string path = open.back();
@@ -131,7 +132,16 @@ TEST(Rules, VerdictsIncludeNeitherEyesNorPagesNorNetwork) {
       }
     }
   }
-  EXPECT_GT(verdicts, 80);
+  return files;
+}
+
+// A verdict touches neither network nor clock, so that recordings can be replayed through it.
+TEST(Rules, VerdictsIncludeNeitherEyesNorForecastsNorPagesNorNetwork) {
+  EXPECT_GT(ExpectNoIncludeOf("/verdict/", {"/eyes/", "/forecast/", "/page/"}), 80);
+}
+
+TEST(Rules, ForecastsIncludeNeitherEyesNorPagesNorNetwork) {
+  EXPECT_GT(ExpectNoIncludeOf("/forecast/", {"/eyes/", "/page/"}), 10);
 }
 
 // A verdict yields plain data. Only page/ turns that into metrics, reports, events and sentences.
