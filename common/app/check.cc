@@ -13,6 +13,8 @@ namespace {
 
 constexpr Duration kDiscoveryTimeout = 20s;
 constexpr Duration kStepTimeout = 5s;
+// A target that waits for the results of others, such as the application's login, tries again every second.
+constexpr Duration kIdleTimeout = 2500ms;
 constexpr Duration kRecheckInterval = 20ms;
 
 struct Line {
@@ -26,21 +28,15 @@ void Print(const std::vector<Line>& lines) {
     std::printf("  %-*s  %s\n", static_cast<int>(width), line.what.c_str(), OneLine(line.rest).c_str());
 }
 
-// Whether the target has a final result that is newer than `unix_seconds`.
-bool HasResultSince(double unix_seconds, const TargetState& target) {
-  if (!target.ok) return !target.overdue;  // An overdue poll is about to report its error.
-  return !target.known || !target.tried || target.last_success_unix_seconds >= unix_seconds;
-}
+// A poll that was skipped leaves the result of the one before.
+bool WasPolled(const TargetState& target) { return !target.ok || target.last_success_unix_seconds > 0; }
 
-// Waits for targets whose first call only scheduled their first poll, such as the checks of site-probe-exporter.
-void AwaitFirstResults(const Scraper& scraper) {
-  const auto is_pending = [](const TargetState& target) { return !target.known && target.tried; };
-  const Deadline deadline = Deadline::In(kStepTimeout);
-  while (!deadline.Over()) {
-    const std::vector<TargetState> states = scraper.States();
-    if (std::none_of(states.begin(), states.end(), is_pending)) return;
-    Deadline::In(kRecheckInterval).Sleep();
-  }
+// Whether the check waits for this target, after it has asked all targets to poll again.
+bool IsAwaited(const TargetState& target, const Now& asked) {
+  const Duration waited = Clock::now() - asked.at;
+  if (!WasPolled(target)) return target.tried || waited < kIdleTimeout;
+  const bool repeats = target.ok && target.tried && target.last_success_unix_seconds < asked.unix_seconds;
+  return repeats && waited < kIdleTimeout;
 }
 
 // Polls all targets, including those that the first polls discover, and returns their states.
@@ -62,20 +58,18 @@ std::vector<TargetState> PollAll(Scraper& scraper, std::vector<Group>& groups) {
       Deadline::In(kRecheckInterval).Sleep();
   }
   // Poll again, because some targets detect a problem only with what the others have found.
-  const double started = Now::Read().unix_seconds;
+  const Now asked = Now::Read();
   for (const Group& group : groups) scraper.Poke(group.name);
   scraper.Scrape(Deadline::In(kStepTimeout), Format::kText);
-  AwaitFirstResults(scraper);
-  auto states = scraper.States();
-  for (const Deadline late = Deadline::In(1s); !late.Over(); states = scraper.States()) {
-    if (std::all_of(states.begin(), states.end(), [&](auto& target) { return HasResultSince(started, target); })) break;
-    Deadline::In(kRecheckInterval).Sleep();
+  const auto is_awaited = [&](auto& target) { return IsAwaited(target, asked); };
+  for (const Deadline end = Deadline::In(kDiscoveryTimeout); !end.Over(); Deadline::In(kRecheckInterval).Sleep()) {
+    if (discovered->exchange(false)) scraper.Set(groups);
+    if (std::ranges::none_of(scraper.States(), is_awaited)) break;
   }
-  scraper.Leave(Deadline::In(kStepTimeout));
-  return states;
+  // A login may still be under way, and a server may delay its refusal.
+  scraper.Leave(Deadline::In(kDiscoveryTimeout));
+  return scraper.States();
 }
-
-bool WasPolled(const TargetState& target) { return target.known && target.tried; }
 
 std::string ResultText(const TargetState& target) {
   if (!target.ok) return target.error.empty() ? "timed out" : target.error;
@@ -91,8 +85,8 @@ int PrintReports(const std::vector<Report>& reports) {
     std::printf("  %s%s%s\n", report.name.empty() ? "" : (report.name + ": ").c_str(), report.now.title.c_str(),
                 report.now.lead.empty() ? "" : (". " + report.now.lead).c_str());
     for (auto& sentence : report.unmet_objectives) std::printf("    Warning: %s\n", OneLine(sentence).c_str());
-    if (report.now.grade != Grade::kDown && report.now.grade != Grade::kUnknown) continue;
-    ++bad;
+    if (report.now.grade == Grade::kGood) continue;
+    if (report.now.grade != Grade::kWarn) ++bad;
     for (auto& [what, words] : report.now.rows) std::printf("    %s: %s\n", what.c_str(), OneLine(words).c_str());
   }
   return bad;

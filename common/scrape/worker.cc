@@ -306,7 +306,7 @@ void Worker::Report(Samples& self, const Round::Slot& slot) {
 }
 
 TargetState Worker::state() {
-  bool overdue = Overdue();
+  bool overdue = Overdue() && !ended();
   std::string what = target.what.empty() ? target.kind : target.what;
   std::replace(what.begin(), what.end(), '_', ' ');
   const Now now = Now::Read();
