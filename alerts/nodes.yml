@@ -220,3 +220,42 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Only Prometheus sees all exporters, so it decides whether a machine has a server. A machine whose exporter is down
+      # keeps its server for a day. A PostgreSQL site without a member has an alert of its own.
+      - alert: ConfigurationUnmatched
+        expr: >-
+          max by (namespace, env, environment, team, kind, name) (
+            ha_unmatched_info{kind!="machine_without_server",exported_service=""}
+            unless on (namespace, env, environment, team, job, instance)
+              ha_cause_info{cause="site_not_monitored",exported_service=""}
+          )
+          or max by (namespace, env, environment, team, kind, name) (
+            label_replace(
+              label_replace(
+                ha_machine_has_server{exported_service=""}
+                unless on (namespace, env, environment, team, machine) (
+                  max_over_time(ha_machine_has_server{exported_service=""}[1d]) == 1
+                ),
+                "name", "$1", "machine", "(.+)"
+              ),
+              "kind", "machine_without_server", "", ""
+            )
+          )
+        for: 15m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: node
+        annotations:
+          summary: "The configuration does not match {{ $labels.name }}: {{ $labels.kind }}"
+          description: >-
+            A server may be unmonitored, and sentinelctl whatif cannot tell what a failure would affect. Correct the keys
+            machines or sites. The exporter's --check-config=connect names the remedy.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ConfigurationUnmatched.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}

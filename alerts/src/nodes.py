@@ -105,4 +105,21 @@ def rules(all_selected: bool) -> list[Rule]:
                 A restart would lose the recorded outages, failovers and data losses. The directory in --state.dir is
                 not writable, or the disk is full.""",
             dashboard=HEALTH),
+
+        alert(
+            "ConfigurationUnmatched", P2, for_="15m", site="",
+            why="""
+                Only Prometheus sees all exporters, so it decides whether a machine has a server. A machine whose exporter is
+                down keeps its server for a day. A PostgreSQL site without a member has an alert of its own.""",
+            expr="""
+                max by (kind, name) (ha_unmatched_info{kind!="machine_without_server"}
+                  unless on (job, instance) ha_cause_info{cause="site_not_monitored"})
+                or max by (kind, name) (label_replace(label_replace(
+                  ha_machine_has_server unless on (machine) max_over_time(ha_machine_has_server[1d]) == 1,
+                  "name", "$1", "machine", "(.+)"), "kind", "machine_without_server", "", ""))""",
+            summary="The configuration does not match {{ $labels.name }}: {{ $labels.kind }}",
+            description="""
+                A server may be unmonitored, and sentinelctl whatif cannot tell what a failure would affect. Correct the keys
+                machines or sites. The exporter's --check-config=connect names the remedy.""",
+            dashboard=HEALTH),
     ]

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "common/app/configuration.h"
+#include "common/app/matching.h"
 #include "common/app/peers.h"
 #include "common/verdict/words.h"
 
@@ -106,6 +107,17 @@ std::vector<CoverageGap> GapsOf(const std::vector<Group>& groups) {
 
 void PrintIndented(int indent, const std::string& line) { std::printf("%*s%s\n", indent, "", OneLine(line).c_str()); }
 
+void PrintMatching(const Matching& matching) {
+  std::set<std::string> undecided = matching.empty_machines;
+  for (const Unmatched& entry : matching.unmatched) {
+    PrintIndented(2, "Error: " + entry.text);
+    if (entry.kind == Unmatched::kMachineWithoutServer) undecided.erase(entry.name);
+  }
+  if (!undecided.empty())
+    PrintIndented(2, "Warning: No server was found on " + Joined({undecided.begin(), undecided.end()}) +
+                         ". Correct the addresses under machines, or list the exporter that has one under peers.");
+}
+
 void PrintMissingCommands(const std::vector<CoverageGap>& gaps) {
   for (const CoverageGap& gap : gaps) {
     if (gap.commands.empty()) continue;
@@ -139,7 +151,8 @@ void PrintMissingLines(const std::vector<CoverageGap>& gaps) {
 
 int CheckConfig(const Exporter& exporter, const std::string& file, bool connect) {
   auto config = OpenConfiguration(exporter, file);
-  auto groups = config.ok() ? Peers().Load(exporter, *config, {}) : config.status();
+  Peers peers;
+  auto groups = config.ok() ? peers.Load(exporter, *config, {}) : config.status();
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())
     std::fprintf(stderr, "%s\n", warnings.c_str());
   if (!groups.ok()) {
@@ -166,7 +179,10 @@ int CheckConfig(const Exporter& exporter, const std::string& file, bool connect)
     lines.push_back({target.what, target.name + ": " + ResultText(target)});
   }
   Print(lines);
-  const bool good = PrintReports(scraper.Reports(Now::Read())) == 0 && fails == 0;
+  const std::vector<Report> reports = scraper.Reports(Now::Read());
+  const Matching matching = MatchMachines(reports, peers.Known(), scraper.UnmatchedSites());
+  const bool good = PrintReports(reports) == 0 && fails == 0 && matching.unmatched.empty();
+  PrintMatching(matching);
   const int total = works + fails + not_polled;
   std::printf("%d of %d %s ok", works, total, total == 1 ? "target is" : "targets are");
   if (not_polled > 0) std::printf(", %d %s not polled", not_polled, not_polled == 1 ? "was" : "were");

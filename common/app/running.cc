@@ -16,6 +16,7 @@
 #include "absl/strings/str_format.h"
 
 #include "common/app/configuration.h"
+#include "common/app/matching.h"
 #include "common/app/probe_routes.h"
 #include "common/app/self.h"
 #include "common/app/service_manager.h"
@@ -104,7 +105,7 @@ bool Has(const std::vector<Group>& groups, const Group& wanted) {
 Running::Running(const Exporter& exporter, Options options)
     : exporter_(exporter),
       options_(std::move(options)),
-      scraper_(ShowSelf),
+      scraper_([this](Samples& out) { ShowOwnSeries(out); }),
       wake_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
   if (!options_.state_directory.empty()) ClaimState();
 }
@@ -254,7 +255,14 @@ HttpResponse Running::AskReload(const HttpRequest& request) {
   return TextResponse(500, "the old configuration remains in use:\n" + error + "\n");
 }
 
-ExporterState Running::OwnState(const Now& now) {
+void Running::ShowOwnSeries(Samples& out) {
+  ShowSelf(out);
+  // The reports repeat all forecasts, so a scrape renders them only if they are needed.
+  const auto reports = DeclaredMachines().empty() ? std::vector<Report>() : scraper_.Reports(Now::Read());
+  ShowMatching(MatchMachines(reports, peers_.Known(), scraper_.UnmatchedSites()), out);
+}
+
+ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& now) {
   const Configured configured = configured_.With([](Configured& c) { return c; });
   ExporterState state{exporter_.name, LongVersion(), options_.metrics_path, scraper_.States(),
                       configured.since_unix_seconds, {}};
@@ -270,17 +278,19 @@ ExporterState Running::OwnState(const Now& now) {
   if (InternalErrorCount() > 0)
     state.troubles.emplace_back("Bug", "The exporter had internal errors, so some results were unknown. See its log.");
   state.has_peers = !peers_.Known().empty();
+  state.unmatched = MatchMachines(reports, peers_.Known(), scraper_.UnmatchedSites()).unmatched;
   return state;
 }
 
 HttpResponse Running::StatusPage(const HttpRequest& request) {
   const Now now = Now::Read();
+  const std::vector<Report> reports = scraper_.Reports(now);
   if (request.path == "/" && request.query == "explain")
-    return HtmlResponse(ChecklistPage(scraper_.Reports(now), OwnState(now), now));
+    return HtmlResponse(ChecklistPage(reports, OwnState(reports, now), now));
   const bool paused = request.query == "pause";
   if (request.path == "/service")
-    return HtmlResponse(ServicePage(scraper_.Reports(now), peers_.Known(), OwnState(now), paused, now));
-  return HtmlResponse(ReportPage(scraper_.Reports(now), OwnState(now), paused, now));
+    return HtmlResponse(ServicePage(reports, peers_.Known(), OwnState(reports, now), paused, now));
+  return HtmlResponse(ReportPage(reports, OwnState(reports, now), paused, now));
 }
 
 HttpResponse Running::Route(const HttpRequest& request) {
@@ -305,7 +315,7 @@ HttpResponse Running::Route(const HttpRequest& request) {
     const Now now = Now::Read();
     std::vector<Report> reports = scraper_.Reports(now);
     if (request.query == "brief") DropPreconditions(reports);
-    return {200, "application/json", ReportJson(reports, OwnState(now), now)};
+    return {200, "application/json", ReportJson(reports, OwnState(reports, now), now)};
   }
   if (path == "/" || path == "/service") return StatusPage(request);
   return TextResponse(404, "not found\n");

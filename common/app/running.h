@@ -44,7 +44,8 @@ class Running {
   void Wire(Group& group);
   void NoteConfigured(const std::string& errors);
   void Refresh();
-  ExporterState OwnState(const Now& now);
+  void ShowOwnSeries(Samples& out);
+  ExporterState OwnState(const std::vector<Report>& reports, const Now& now);
   void Reloaded(int asked, const std::string& error);  // answers the requests up to `asked`
   void Drain(HttpServer& listening);
   std::string StatePath(const std::string& group) const;

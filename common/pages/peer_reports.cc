@@ -33,7 +33,8 @@ std::size_t EntriesIn(JsonView all) {
     }
   }
   for (auto& [name, addresses] : all["machines"].Members()) entries += addresses.Items().size();
-  return entries;
+  for (JsonView machine : all["declared_machines"].Items()) entries += 1 + machine["addresses"].Items().size();
+  return entries + all["unmatched"].Items().size();
 }
 
 absl::Status TooMany(std::size_t limit, const std::string& what) {
@@ -126,7 +127,28 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     for (JsonView address : addresses.Items()) texts.push_back(NameIn(address));
     if (!texts.empty()) peer.machines[OneLine(Abbreviate(name, kMaxNameBytes))] = std::move(texts);
   }
+  for (JsonView value : all["declared_machines"].Items()) {
+    const std::string name = NameIn(value["name"]);
+    DeclaredMachine machine{.name = NormalHost(name), .site = NameIn(value["site"]), .written_name = name};
+    for (JsonView address : value["addresses"].Items()) machine.addresses.push_back(NameIn(address));
+    peer.declared_machines.push_back(std::move(machine));
+  }
+  for (JsonView value : all["unmatched"].Items())
+    peer.unmatched.push_back({NameIn(value["kind"]), NameIn(value["name"]), TextOf(value["text"])});
   return peer;
+}
+
+Report UnmatchedReport(const std::vector<Unmatched>& unmatched) {
+  constexpr std::size_t kMaxRows = 10;
+  Report report;
+  report.name = "configuration";
+  report.now.grade = Grade::kWarn;
+  report.now.title = "The configuration does not match the servers";
+  report.now.runbook = "ConfigurationUnmatched";
+  for (std::size_t i = 0; i < std::min(unmatched.size(), kMaxRows); ++i)
+    report.now.rows.emplace_back("Fix", unmatched.at(i).text);
+  if (unmatched.size() > kMaxRows) report.now.rows.emplace_back("Also", "--check-config=connect lists the rest.");
+  return report;
 }
 
 After AfterNamed(std::string_view name) {
@@ -137,4 +159,8 @@ After AfterNamed(std::string_view name) {
 
 std::string_view ByNamed(std::string_view name) {
   return name == "site" ? "site" : name == "machine" ? "machine" : "part";
+}
+
+std::string PartOnMachine(const std::string& part, const std::string& machine) {
+  return PartInWords(part) + (part.find(machine) == part.npos ? " on " + machine : "");
 }

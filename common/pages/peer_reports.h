@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/endpoint/machines.h"
+#include "common/endpoint/unmatched.h"
 #include "common/verdict/report.h"
 
 // The status page of another exporter, as /report transmits it (common/pages/report_json.h).
@@ -17,10 +19,18 @@ struct PeerReports {
   std::string program, id, host;
   std::vector<Report> reports = {};  // Only with name, now, next and forecasts.
   Machines machines = {};
+  MachineList declared_machines = {};
+  std::vector<Unmatched> unmatched = {};
 };
 // Parses untrusted bytes. Returns DataLoss if they are no report, or one with too many entries. It removes control
 // characters, which a terminal would obey, and reads an unknown grade or impact as kUnknown.
 absl::StatusOr<PeerReports> ReadReportJson(std::string_view text);
+
+// Presents these entries like a service, for the pages and for sentinelctl status.
+Report UnmatchedReport(const std::vector<Unmatched>& unmatched);
+
+// "pg1 on db1", because two sites may each have a pg1. The machine is left out if the name of the part has it.
+std::string PartOnMachine(const std::string& part, const std::string& machine);
 
 // What this exporter knows of one peer.
 struct PeerState {

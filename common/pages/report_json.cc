@@ -87,13 +87,23 @@ std::string ReportJson(const std::vector<Report>& reports, const ExporterState& 
   JsonObject machines;
   for (auto& [name, addresses] : MachinesOf(reports))
     machines.emplace_back(name, JsonArray(addresses.begin(), addresses.end()));
-  const JsonObject json = {{"program", NonEmpty(exporter.program)},
-                           {"version", NonEmpty(exporter.version)},
-                           {"id", ProcessId()},
-                           {"host", NonEmpty(HostName())},
-                           {"time", now.unix_seconds},
-                           {"reports", all},
-                           {"machines", machines}};
+  JsonArray declared;
+  for (const DeclaredMachine& machine : DeclaredMachines())
+    declared.push_back(JsonObject{{"name", machine.written_name},
+                                  {"site", NonEmpty(machine.site)},
+                                  {"addresses", JsonArray(machine.addresses.begin(), machine.addresses.end())}});
+  JsonArray unmatched;
+  for (const Unmatched& entry : exporter.unmatched)
+    unmatched.push_back(JsonObject{{"kind", entry.kind}, {"name", entry.name}, {"text", entry.text}});
+  JsonObject json = {{"program", NonEmpty(exporter.program)},
+                     {"version", NonEmpty(exporter.version)},
+                     {"id", ProcessId()},
+                     {"host", NonEmpty(HostName())},
+                     {"time", now.unix_seconds},
+                     {"reports", all},
+                     {"machines", machines}};
+  if (!declared.empty()) json.emplace_back("declared_machines", declared);
+  if (!unmatched.empty()) json.emplace_back("unmatched", unmatched);
   return JsonValue(json).text() + "\n";
 }
 

@@ -14,7 +14,8 @@
 //                            "within_objectives", "remedy", "machine", "site", "role", "healthy", "active_part",
 //                            "switchover", "assumptions": [text], "successors": [{"name", "took_over"}],
 //                            "preconditions": [{"name", "state", "evidence", "age_seconds", "remedy"}]}]}],
-//    "machines": {"pg1": ["10.0.0.1"]}}
+//    "machines": {"pg1": ["10.0.0.1"]}, "declared_machines": [{"name", "site", "addresses"}],
+//    "unmatched": [{"kind", "name", "text"}]}
 // Unknown values are absent. common/pages/peer_reports.h reads it.
 std::string ReportJson(const std::vector<Report>& reports, const ExporterState& exporter, const Now& now);
 

@@ -8,6 +8,7 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
+#include "common/pages/peer_reports.h"
 #include "common/pages/report_parts.h"
 #include "common/text/quantity.h"
 #include "common/verdict/words.h"
@@ -251,7 +252,12 @@ std::string ReportPage(const std::vector<Report>& reports, const ExporterState& 
                      (exporter.has_peers ? "<a href=\"service\">Service overview</a>" : "") +
                      (exporter.troubles.empty() ? "" : "<a href=\"#exporter\">Exporter problem</a>") +
                      PauseLink(paused) + "</header>\n<main>\n";
-  return page + ReportsHtml(shown, worst_first, now) + ExporterHtml(exporter, now) + "</main>\n<footer>" +
+  // An outage stays at the top.
+  const std::string unmatched =
+      exporter.unmatched.empty() ? "" : CardHtml(UnmatchedReport(exporter.unmatched).now, "h2");
+  const std::string services = ReportsHtml(shown, worst_first, now);
+  page += first.grade == Grade::kGood ? unmatched + services : services + unmatched;
+  return page + ExporterHtml(exporter, now) + "</main>\n<footer>" +
          Tag("span", exporter.program + " " + exporter.version) + "<a href=\"" + TextHtml(exporter.metrics_path) +
          "\">Metrics</a><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }

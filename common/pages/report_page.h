@@ -19,6 +19,7 @@ struct ExporterState {
   double configured_unix_seconds = 0;                              // When the current configuration was read.
   std::vector<std::pair<std::string, std::string>> troubles = {};  // {"Configuration", "x.yml:3: unknown key"}
   bool has_peers = false;                                          // If so, the page links to /service.
+  std::vector<Unmatched> unmatched = {};
 };
 
 // A `paused` page does not reload itself.

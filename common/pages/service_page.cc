@@ -26,6 +26,8 @@ struct Reporter {
   std::string url, program, host;
   std::vector<Report> reports;  // Never empty.
   Machines machines = {};
+  MachineList declared_machines = {};
+  std::vector<Unmatched> unmatched = {};
 };
 
 // One line of the page.
@@ -87,14 +89,16 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
                                   const ExporterState& exporter, const Now& now) {
   std::vector<Reporter> reporters;
   Machines machines = MachinesOf(own);
-  reporters.push_back({"./", exporter.program, HostName(), std::move(own), std::move(machines)});
+  reporters.push_back({"./", exporter.program, HostName(), std::move(own), std::move(machines), DeclaredMachines(),
+                       exporter.unmatched});
   std::set<std::string> ids = {ProcessId()};
   for (auto& peer : peers) {
     const PeerReports* last = peer.response.get();
     if (last != nullptr && !last->id.empty() && !ids.insert(last->id).second) continue;
     const bool fresh =
         last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kFreshSeconds;
-    reporters.push_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports, last->machines}
+    reporters.push_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports, last->machines,
+                                         last->declared_machines, last->unmatched}
                               : UnresponsivePeer(peer, now));
   }
   for (Reporter& reporter : reporters) {
@@ -103,6 +107,7 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
       const std::string& name = reporter.program.empty() ? reporter.url : reporter.program;
       reporter.reports.push_back(UnknownReport(name + " reports no service", "Check its configuration."));
     }
+    if (!reporter.unmatched.empty()) reporter.reports.push_back(UnmatchedReport(reporter.unmatched));
   }
   return reporters;
 }
@@ -198,29 +203,56 @@ struct CombinedForecast {
 };
 
 // Gives each machine one name, because one exporter may call it db1, another db1.example.org and a third 10.0.0.1.
+// Container names and networks repeat on each host, so equal addresses are not always one machine.
 class MachineLabels {
  public:
   explicit MachineLabels(const std::vector<Reporter>& reporters) {
+    std::vector<MachineList> lists;
+    for (auto& reporter : reporters) lists.push_back(reporter.declared_machines);
+    declared_ = CombineMachines(lists);
+    ambiguous_ = AmbiguousAddresses(lists);
+    ambiguous_.insert("localhost");
+    AddHostsOfSeveralSites(reporters);
     for (auto& reporter : reporters)
       for (auto& [name, addresses] : reporter.machines) Add(name, addresses);
   }
-  std::string Of(const std::string& machine, const Reporter& reporter) const {
-    const std::string& host = machine == "localhost" ? reporter.host : machine;
-    const auto known = labels_.find(host);
-    return known == labels_.end() ? host : known->second;
+  // Returns "" for a site, and for a part whose machine is unknown.
+  std::string Of(const Forecast& forecast, const Reporter& reporter) const {
+    std::string host = forecast.by == "machine" ? forecast.gone : forecast.machine;
+    if (host == "localhost") host = reporter.host;
+    if (const DeclaredMachine* machine = declared_.Find(host))
+      return labels_.contains(machine->name) ? labels_.at(machine->name) : machine->written_name;
+    if (ambiguous_.contains(host)) return host + " (" + (forecast.site.empty() ? reporter.host : forecast.site) + ")";
+    return labels_.contains(host) ? labels_.at(host) : host;
   }
 
  private:
+  // Different kinds of service may have different names for one site, so each kind is compared only with itself.
+  void AddHostsOfSeveralSites(const std::vector<Reporter>& reporters) {
+    std::map<std::pair<std::string, std::string>, std::pair<std::string, const Reporter*>> first_seen;
+    for (auto& reporter : reporters)
+      for (auto& report : reporter.reports)
+        for (auto& forecast : report.forecasts) {
+          if (forecast.by != "machine" || forecast.site.empty()) continue;
+          const auto& [site, observer] =
+              first_seen.try_emplace({forecast.service, forecast.gone}, forecast.site, &reporter).first->second;
+          if (site != forecast.site && observer != &reporter) ambiguous_.insert(forecast.gone);
+        }
+  }
+
   void Add(const std::string& name, std::vector<std::string> addresses) {
-    std::erase(addresses, "localhost");  // It means another machine to each exporter.
+    std::erase_if(addresses, [&](auto& address) { return ambiguous_.contains(address); });
     if (addresses.empty()) return;
-    std::string label = name + " (" + addresses.at(0) + ")";
+    const DeclaredMachine* machine = declared_.Find(name);
+    std::string label = machine != nullptr ? machine->written_name : name + " (" + addresses.at(0) + ")";
     addresses.push_back(name);
     for (const std::string& address : addresses)
       if (const auto known = labels_.find(address); known != labels_.end()) label = known->second;
     for (const std::string& address : addresses) labels_.emplace(address, label);
   }
 
+  MachineIndex declared_;
+  std::set<std::string> ambiguous_;
   std::map<std::string, std::string> labels_;  // By name and by address.
 };
 
@@ -230,8 +262,7 @@ std::string MapHtml(const std::vector<Reporter>& reporters) {
   for (auto& reporter : reporters)
     for (auto& report : reporter.reports)
       for (auto& forecast : report.forecasts) {
-        const std::string& machine = forecast.by == "machine" ? forecast.gone : forecast.machine;
-        mapped.push_back({&forecast, labels.Of(machine, reporter)});
+        mapped.push_back({&forecast, labels.Of(forecast, reporter)});
       }
   return ServiceMapHtml(mapped);
 }
@@ -242,7 +273,10 @@ std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& repo
   for (auto& reporter : reporters)
     for (auto& report : reporter.reports)
       for (auto& forecast : report.forecasts) {
-        const std::string gone = forecast.by == "machine" ? labels.Of(forecast.gone, reporter) : forecast.gone;
+        const std::string machine = labels.Of(forecast, reporter);
+        const std::string gone = forecast.by == "machine" ? machine
+                                 : forecast.by == "site"  ? forecast.gone
+                                                          : PartOnMachine(forecast.gone, machine);
         together[{std::string(forecast.by), gone}].push_back(&forecast);
       }
   std::vector<CombinedForecast> all;

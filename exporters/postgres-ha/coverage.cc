@@ -1,4 +1,4 @@
-// What --check-config=connect suggests for a cluster.
+// What --check-config=connect suggests for a cluster, and which of its sites have no member.
 #include <algorithm>
 
 #include "common/app/configuration.h"
@@ -94,4 +94,16 @@ std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set) {
          {R"(anchors: ["ROUTER-HOST:53"])"}});
   AddMissingRights(cluster, gaps);
   return gaps;
+}
+
+std::vector<Unmatched> SitesWithoutMember(const DataSet& data_set) {
+  if (data_set.options().sites.size() == 1) return {};
+  const ClusterSnapshot cluster = data_set.Snapshot(Now::Read());
+  std::vector<Unmatched> unmatched;
+  for (const SiteSnapshot& site : cluster.sites)
+    if (const Cause* cause = site.unmonitored)
+      unmatched.push_back({Unmatched::kSiteWithoutServer, site.name,
+                           "Site " + site.name + " of " + cluster.options.name + ": " + std::string(cause->is) + ". " +
+                               std::string(cause->do_now)});
+  return unmatched;
 }

@@ -196,6 +196,7 @@ absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<
   for (auto& options : *sets) {
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf));
+    groups.back().unmatched = [board] { return board->With(SitesWithoutMember); };
   }
   return groups;
 }

@@ -19,3 +19,4 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board);
 
 // What --check-config=connect suggests.
 std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set);
+std::vector<Unmatched> SitesWithoutMember(const DataSet& data_set);

@@ -1,8 +1,9 @@
-// What --check-config=connect suggests for a deployment.
+// What --check-config=connect suggests for a deployment, and which of its sites and servers do not match.
 #include "common/app/configuration.h"
 #include "exporters/redis-sentinel/config.h"
 #include "exporters/redis-sentinel/groups.h"
 #include "exporters/redis-sentinel/verdict/deployment.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/snapshot.h"
 
 namespace {
@@ -63,4 +64,36 @@ std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const Depl
         {"Forecasts need the nodes' settings. Grant the rights above first.", {"read_settings: true"}, entry});
   }
   return gaps;
+}
+
+std::vector<Unmatched> UnmatchedSitesOf(const Deployment& deployment) {
+  const std::vector<Site>& sites = deployment.options().sites;
+  if (sites.empty()) return {};
+  const DeploymentSnapshot snapshot = deployment.Snapshot(Now::Read());
+  std::set<std::string> servers;
+  for (auto& [master, set] : snapshot.sets) {
+    for (const std::string& node : MemberNodes(set)) servers.insert(node);
+    servers.insert(set.expected_sentinels.begin(), set.expected_sentinels.end());
+  }
+  if (servers.empty()) return {};
+  std::vector<Unmatched> unmatched;
+  std::set<std::string> occupied;
+  for (const std::string& server : servers) {
+    const std::string host = ParseHostPort(server).value_or(HostPort{"localhost"}).host;  // Or it is a Unix socket.
+    std::string site(SiteOf(sites, server));
+    if (const auto machine = FindMachine(host); machine && site.empty()) site = machine->site;
+    occupied.insert(site);
+    if (site.empty())
+      unmatched.push_back(
+          {Unmatched::kServerWithoutSite, MachineOf(host),
+           "The Redis server at " + host +
+               " belongs to no site. Add its network under sites, or give its machine a site under machines."});
+  }
+  for (const Site& site : sites)
+    if (!occupied.contains(site.name))
+      unmatched.push_back(
+          {Unmatched::kSiteWithoutServer, site.name,
+           "Site " + site.name +
+               " has no Redis node or Sentinel. Its networks must contain the addresses that they announce."});
+  return unmatched;
 }

@@ -190,6 +190,7 @@ absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
   for (auto& options : *all) {
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf, options));
+    groups.back().unmatched = [board] { return board->With(UnmatchedSitesOf); };
   }
   return groups;
 }

@@ -15,3 +15,5 @@ absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
                                                    const std::vector<Group>& running);
 
 std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const DeploymentConfig& options);
+// The entries of `sites` that have no server, and the servers that are at no site.
+std::vector<Unmatched> UnmatchedSitesOf(const Deployment& deployment);

@@ -122,6 +122,11 @@ NodeMetricsMissing:
   description: >-
     Prometheus has no series of node_exporter for the suite's machines, so a full disk would raise no alert. Start
     node_exporter, or choose the machines with the setting node_selector.
+ConfigurationUnmatched:
+  dashboard: sentinel-component-health
+  description: >-
+    A server may be unmonitored, and sentinelctl whatif cannot tell what a failure would affect. Correct the keys
+    machines or sites. The exporter's --check-config=connect names the remedy.
 NodeStateNotSaved:
   dashboard: sentinel-component-health
   description: >-

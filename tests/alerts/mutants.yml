@@ -1004,6 +1004,8 @@
 - {rule: NodeClockOffset, name: each exporter there tells of it, old: "(.+):[0-9]+", new: "(.+):[a-z]+"}
 - {rule: NodeMetricsMissing, name: for too short, old: "for: 15m", new: "for: 5m"}
 - {rule: "node:disk_used:ratio", alert: NodeDiskNearLimit, name: the localhost of any team, old: "on () sentinel", new: "on (ANY_ENVIRONMENT) sentinel"}
+- {rule: ConfigurationUnmatched, name: no for, old: "for: 15m", new: "for: 0s"}
+- {rule: ConfigurationUnmatched, name: an exporter that is down empties its machines, old: "[1d]", new: "[2m]"}
 - {rule: NodeStateNotSaved, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: NodeStateNotSaved, name: also without a folder, old: "== 0", new: "< 2"}
 - {rule: MonthBudgetBurning, name: one short outage is enough, old: "offset 3d", new: "offset 5m"}

@@ -88,6 +88,30 @@ tests:
               summary: "a: its clock and that of Prometheus differ by 1m 0s"
       - {eval_time: 12m, alertname: NodeClockOffset}
 
+  - name: "ConfigurationUnmatched: once for two observers, and resolves; db2 has a server in an exporter that goes missing"
+    interval: 1m
+    input_series:
+      - {series: 'ha_unmatched_info{instance="a",kind="server_without_machine",name="172.18.0.5"}', values: 1x16 stale}
+      - {series: 'ha_unmatched_info{instance="b",kind="server_without_machine",name="172.18.0.5"}', values: 1x16 stale}
+      - {series: 'ha_machine_has_server{instance="a",machine="db1"}', values: 0x16 stale}
+      - {series: 'ha_machine_has_server{instance="a",machine="db2"}', values: 0x30}
+      - {series: 'ha_unmatched_info{instance="a",kind="machine_without_server",name="db2"}', values: 1x30}
+      - {series: 'ha_unmatched_info{instance="d",kind="site_without_server",name="cloud"}', values: 1x30}
+      - {series: 'ha_cause_info{instance="d",cause="site_not_monitored"}', values: 1x30}
+      - {series: 'ha_machine_has_server{instance="c",machine="db2"}', values: 1 stale}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ConfigurationUnmatched}
+      - eval_time: 15m
+        alertname: ConfigurationUnmatched
+        exp_alerts:
+          - exp_labels: {kind: server_without_machine, name: 172.18.0.5, severity: warning, priority: P2, component: node}
+            exp_annotations:
+              summary: "The configuration does not match 172.18.0.5: server_without_machine"
+          - exp_labels: {kind: machine_without_server, name: db1, severity: warning, priority: P2, component: node}
+            exp_annotations:
+              summary: "The configuration does not match db1: machine_without_server"
+      - {eval_time: 25m, alertname: ConfigurationUnmatched}
+
   - name: "NodeStateNotSaved: a fires after 5 min, also if another observer saves; b saves, c for less, d missing are
       quiet; resolves"
     interval: 15s

@@ -4,8 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "common/app/configuration.h"
+#include "common/app/matching.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
+#include "common/pages/service_page.h"
 #include "tests/support/files.h"
 
 namespace machines_test {
@@ -132,6 +134,59 @@ TEST_F(MachinesKey, AnIncludedFileHoldsMachinesAndPeers) {
   EXPECT_THAT(Load("include: absent.yml").ToString(), HasSubstr("c.yml:1:10: include: 'absent.yml'"));
   WriteText(shared, "include: shared.yml");
   EXPECT_THAT(Load("include: " + shared).ToString(), HasSubstr("shared.yml:1:1: unknown key 'include'"));
+}
+
+Report ServiceOn(const std::string& machine, const std::string& site = "") {
+  Report report;
+  report.now.grade = Grade::kGood;
+  report.forecasts = {{"redis", "main", "machine", machine}};
+  report.forecasts.at(0).site = site;
+  return report;
+}
+
+PeerState PeerWith(PeerReports reports) { return {"http://peer", std::make_shared<PeerReports>(std::move(reports))}; }
+
+std::vector<std::string> UnmatchedIn(const std::vector<Report>& own, const std::vector<PeerState>& peers = {}) {
+  std::vector<std::string> found;
+  for (const Unmatched& entry : MatchMachines(own, peers, {}).unmatched) found.push_back(entry.kind + " " + entry.name);
+  return found;
+}
+
+TEST_F(MachinesKey, OnceItIsSetEveryServerNeedsAMachineAndASite) {
+  const std::vector<Report> own = {ServiceOn("db1"), ServiceOn("db2"), ServiceOn("10.0.0.3"), ServiceOn("10.0.0.3")};
+  EXPECT_THAT(UnmatchedIn(own), ElementsAre());
+  DeclareMachines({{"db1"}, {"db2"}});
+  EXPECT_THAT(UnmatchedIn(own), ElementsAre("server_without_machine 10.0.0.3"));
+  DeclareMachines({{"db1", "north"}, {"db2"}, {"10.0.0.3", "south"}});
+  EXPECT_THAT(UnmatchedIn(own), ElementsAre("server_without_site db2"));
+  DeclareMachines({{"db1", "north"}});
+  std::vector<Report> buckets = {ServiceOn("minio", "north"), ServiceOn("s3.example.org", "provider")};
+  for (Report& bucket : buckets) bucket.forecasts.at(0).service = "backup";
+  EXPECT_THAT(UnmatchedIn(buckets), ElementsAre("server_without_machine minio"));
+}
+
+TEST_F(MachinesKey, AMachineHasNoServerOnlyIfAllPeersHaveReportedTheirs) {
+  DeclareMachines({{"db1"}, {"db2", "", {"10.0.0.2"}}, {"db3"}});
+  const PeerState peer = PeerWith({"x", "1", "h", {ServiceOn("10.0.0.2")}});
+  EXPECT_THAT(UnmatchedIn({ServiceOn("db1")}, {peer}), ElementsAre("machine_without_server db3"));
+  EXPECT_THAT(UnmatchedIn({ServiceOn("db1")}, {peer, {"http://silent"}}), ElementsAre());
+  EXPECT_THAT(UnmatchedIn({ServiceOn("db1")}, {peer, PeerWith({"x", "2", "h", {Report()}})}), ElementsAre());
+  EXPECT_THAT(UnmatchedIn({ServiceOn("db1")}), ElementsAre());
+}
+
+TEST_F(MachinesKey, TheServicePageKeepsEqualAddressesOfTwoSitesApart) {
+  const auto page = [](const Report& own, const PeerReports& peer) {
+    return ServicePage({own}, {PeerWith(peer)}, {}, false, {Instant(), 0});
+  };
+  EXPECT_THAT(page(ServiceOn("172.18.0.2", "home"), {"x", "1", "h", {ServiceOn("172.18.0.2", "cloud")}}),
+              AllOf(HasSubstr("172.18.0.2 (home)"), HasSubstr("172.18.0.2 (cloud)")));
+  DeclareMachines({{"R730"}, {"Rented", "", {"redis"}}});
+  const ExporterState state{.unmatched = {{Unmatched::kSiteWithoutServer, "west", "West is empty."}}};
+  PeerReports peer = ReadReportJson(ReportJson({ServiceOn("rented")}, state, {Instant(), 0})).value();
+  peer.id = "another process";
+  DeclareMachines({{"R730", "", {"redis"}}, {"Rented"}});
+  EXPECT_THAT(page(ServiceOn("r730"), peer),
+              AllOf(HasSubstr("R730"), HasSubstr("Rented"), HasSubstr("West is empty.")));
 }
 
 }  // namespace machines_test

@@ -47,6 +47,8 @@ class SiteLab(Lab):
 
     def host(self, name: str) -> Server:
         number = MACHINES.get(name, MACHINES["elsewhere"])
+        if name == "cloud" and self["SPREAD"]:
+            number = 3  # The other labs have their second machine on-premise.
         on_loopback = f"127.0.0.1{number}" if name in self.sites else "127.0.0.1"
         host = self.server(name, number, "" if self["MACHINES"] else on_loopback)
         host.ports = {53: self.port(name)} if name in self.name_servers else {80: self.port("http"), 443: self.port("https")}

@@ -13,6 +13,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/app/matching.h"
 #include "common/app/self.h"
 #include "common/net/server_certificates.h"
 #include "common/scrape/scrape.h"
@@ -23,7 +24,7 @@ inline void AddZeroed(const MetricBase& metric, const Samples& from, Samples& to
   for (Samples::Sample sample : from.of(metric)) {
     std::vector<std::string_view> labels(sample.label_values.begin(), sample.label_values.end());
     const bool is_certificate = metric.name.starts_with("sentinel_exporter_certificate_");
-    if (is_certificate && labels.at(0) != "golden:443") continue;  // Another test has noted it.
+    if (is_certificate && labels.at(0) != "golden:443") continue;           // Another test has noted it.
     if (metric.name == "sentinel_exporter_build_info") labels.at(1) = "0";  // The revision.
     if (auto* histogram = std::get_if<Histogram>(&sample.value)) {
       for (auto& [bound, count] : histogram->buckets) count = 0;
@@ -54,6 +55,9 @@ inline Samples GoldenSelf(const std::string& kind, const std::string& name) {
   Group group{"group", nullptr, [&] { return std::exchange(targets, {}); }};
   scraper.Set({group});
   scraper.Scrape(Deadline::In(std::chrono::seconds(5)), Format::kText);
+  DeclareMachines({{"db1", "north"}});
+  ShowMatching({{{Unmatched::kMachineWithoutServer, "db1", ""}}, {"db1"}}, samples);
+  DeclareMachines({});
   return samples;
 }
 
@@ -87,8 +91,8 @@ inline void ExpectGolden(const std::string& path, std::string text) {
   const std::string file = std::string(SOURCE_DIR "/") + path;
   if (std::getenv("UPDATE_GOLDEN")) WriteText(file, text);
   const std::string golden = ReadText(file);
-  EXPECT_TRUE(text == golden) << file << "\n" << FirstDifference(text, golden)
-                              << "\nif this is what you want: tests/run --update";
+  EXPECT_TRUE(text == golden) << file << "\n"
+                              << FirstDifference(text, golden) << "\nif this is what you want: tests/run --update";
 }
 
 // METRICS.md of the exporter is its catalogue.
@@ -99,8 +103,7 @@ inline void ExpectDocumented(const std::string& exporter) {
 
 inline void ExpectWholeCatalogue(const std::string& page) {
   for (auto* metric : MetricBase::Catalogue())
-    EXPECT_NE(page.find("# TYPE " + std::string(metric->name) + " "), std::string::npos)
-        << metric->name;
+    EXPECT_NE(page.find("# TYPE " + std::string(metric->name) + " "), std::string::npos) << metric->name;
 }
 
 inline void ExpectNoSeriesTwice(const std::string& page) {

@@ -90,6 +90,9 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
                                            command.kept_labels, options.max_age);
     snapshot.forecasts.insert(snapshot.forecasts.end(), stored.forecasts.begin(), stored.forecasts.end());
     snapshot.gaps.insert(snapshot.gaps.end(), stored.gaps.begin(), stored.gaps.end());
+    snapshot.machine_lists.insert(snapshot.machine_lists.end(), stored.machine_lists.begin(),
+                                  stored.machine_lists.end());
+    snapshot.unmatched.insert(snapshot.unmatched.end(), stored.unmatched.begin(), stored.unmatched.end());
   }
   WhatIfAnswer answer{.gaps = snapshot.gaps};
   if (snapshot.forecasts.empty()) {
@@ -103,7 +106,7 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
     const Deadline resolving = Deadline::In(kResolveTimeout);
     const Resolver resolve = [&](const std::string& host) { return NamesOf(host, resolving); };
     for (const std::string& name : command.operands) {
-      Selection selection = SelectForecasts(snapshot.forecasts, name, command.Has("part"), resolve);
+      Selection selection = SelectForecasts(snapshot, name, command.Has("part"), resolve);
       ApplyDependencies(selection.forecasts);
       if (command.Has("planned")) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
       answer.result = Worse(answer.result, ResultOf(selection));

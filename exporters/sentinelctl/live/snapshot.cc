@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <thread>
 
 #include "common/system/errors.h"
@@ -41,6 +42,9 @@ std::vector<ExporterAddress> LocalExporters() {
 
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
+  snapshot.machine_lists.push_back(std::move(reports.declared_machines));
+  for (Unmatched& entry : reports.unmatched)
+    if (std::ranges::count(snapshot.unmatched, entry) == 0) snapshot.unmatched.push_back(std::move(entry));
   for (Report& report : reports.reports) {
     if (MayHaveUndiscoveredServers(reports.program, report))
       snapshot.gaps.push_back(url + " may not know all servers of " + report.name + ": " + report.now.title);
@@ -76,6 +80,7 @@ Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>&
   }
   if (!exporters.empty() && snapshot.services.empty() && snapshot.gaps.empty())
     snapshot.gaps.push_back("no exporter runs on this machine; name one with --exporter");
+  if (!snapshot.unmatched.empty()) snapshot.services.push_back(UnmatchedReport(snapshot.unmatched));
   return snapshot;
 }
 

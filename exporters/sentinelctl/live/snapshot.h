@@ -15,6 +15,7 @@ struct ReportedForecast : Forecast {
   std::vector<std::string> addresses = {};  // For a machine: its addresses, as the exporter resolves them.
   std::string environment = {};             // Such as "namespace=prod". Set only where it distinguishes services.
   bool stale = false;                       // Prometheus had this forecast, but no longer receives it.
+  std::string machine_name = {};            // The declared machine of a machine or part, as the user wrote it.
 };
 
 struct Snapshot {
@@ -22,6 +23,8 @@ struct Snapshot {
   std::vector<Report> services = {};  // Only from exporters.
   // Why the snapshot is incomplete. What is missing could be the worst forecast, so any entry rules out a yes.
   std::vector<std::string> gaps = {};
+  std::vector<MachineList> machine_lists = {};  // The key `machines` of each exporter.
+  std::vector<Unmatched> unmatched = {};
 };
 
 struct ExporterAddress {

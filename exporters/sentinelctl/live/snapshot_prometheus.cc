@@ -16,7 +16,8 @@ namespace {
 
 // A range vector has the times of the samples. An instant vector would repeat them for five minutes.
 constexpr char kRecentSamples[] =
-    R"({__name__=~"ha_without.*|ha_r[tp]o_objective_seconds|ha_look_interval_seconds|ha_service_up"}[%ds])";
+    R"({__name__=~"ha_without.*|ha_r[tp]o_objective_seconds|ha_look_interval_seconds|ha_service_up)"
+    R"(|ha_machine_has_server|ha_unmatched_info"}[%ds])";
 constexpr char kEarlierForecasts[] = "last_over_time(ha_without[1d])";
 // An exporter is recognized by its earlier series. One that has none can only be recognized by a default name or port.
 constexpr char kExportersDown[] =
@@ -36,6 +37,13 @@ ScrapeKey FailureKey(const std::string& metric, const Series& series) {
   return {metric, series.Label("service"), series.Label("scope"), series.Label("by"), series.Label("gone")};
 }
 
+ScrapeKey KeyOf(const Series& series) {
+  const std::string metric = series.Label("__name__");
+  if (metric == "ha_machine_has_server") return {metric, series.Label("machine")};
+  if (metric == "ha_unmatched_info") return {metric, series.Label("kind"), series.Label("name")};
+  return FailureKey(metric, series);
+}
+
 // A series that the last scrape no longer had, such as the previous outcome of a forecast, is left out.
 std::map<Labels, LastScrape> LastScrapes(const std::vector<Series>& recent) {
   std::map<Labels, double> times;
@@ -46,7 +54,7 @@ std::map<Labels, LastScrape> LastScrapes(const std::vector<Series>& recent) {
   std::map<Labels, LastScrape> scrapes;
   for (const Series& series : recent)
     if (const Labels target = TargetLabels(series); series.last_time() == times[target])
-      scrapes[target][FailureKey(series.Label("__name__"), series)] = &series;
+      scrapes[target][KeyOf(series)] = &series;
   return scrapes;
 }
 
@@ -116,6 +124,17 @@ void AddUndiscovered(const LastScrape& scrape, std::set<std::string>& gaps) {
   }
 }
 
+void AddMatching(const LastScrape& scrape, Snapshot& snapshot) {
+  MachineList& machines = snapshot.machine_lists.emplace_back();
+  for (auto& [key, series] : scrape) {
+    if (key[0] == "ha_machine_has_server") machines.push_back({series->Label("machine"), series->Label("target_site")});
+    if (key[0] == "ha_unmatched_info")
+      snapshot.unmatched.push_back({series->Label("kind"), series->Label("name"),
+                                    "The configuration of " + series->Label("instance") + " does not match " +
+                                        series->Label("name") + ". Its status page has the remedy."});
+  }
+}
+
 }  // namespace
 
 Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Duration max_age) {
@@ -133,6 +152,7 @@ Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Du
   const auto scrapes = LastScrapes(*recent);
   for (auto& [target, scrape] : scrapes) {
     AddUndiscovered(scrape, gaps);
+    AddMatching(scrape, snapshot);
     for (auto& [key, series] : scrape) {
       if (key[0] != "ha_without") continue;
       ReportedForecast forecast = FailureOf(*series, named);

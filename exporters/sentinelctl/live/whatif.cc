@@ -5,6 +5,8 @@
 
 #include "common/net/net.h"
 #include "common/text/strings.h"
+#include "common/verdict/words.h"
+#include "exporters/sentinelctl/live/placement.h"
 
 namespace sentinelctl {
 namespace {
@@ -20,10 +22,6 @@ bool IsSameName(const std::string& a, const std::string& b) {
 // "etcd 10.0.0.1:2379" and "10.0.0.1:6379" can only mean a process.
 bool CouldBeHost(const std::string& name) { return IsNumeric(name) || name.find_first_of(" :/") == name.npos; }
 
-std::string HostOf(const std::string& machine, const ReportedForecast& forecast) {
-  return AsciiLower(machine == "localhost" ? forecast.exporter_host : machine);
-}
-
 // The names and addresses of the machine that fails.
 class MachineNames {
  public:
@@ -36,7 +34,7 @@ class MachineNames {
   }
 
   bool Matches(const ReportedForecast& machine) {
-    const std::string host = HostOf(machine.gone, machine);
+    const std::string host = HostOf(machine);
     const auto is_same_name = [&](auto& name) { return IsSameName(host, name); };
     const auto is_same_address = [&](auto& address) { return IsNumeric(address) && aliases_.contains(address); };
     if (aliases_.contains(host) || std::any_of(hosts_.begin(), hosts_.end(), is_same_name)) return true;
@@ -73,7 +71,8 @@ ForecastList WithName(const ForecastList& forecasts, std::string_view by, const 
   ForecastList found;
   for (const ReportedForecast& forecast : forecasts) {
     const std::string gone = AsciiLower(forecast.gone);
-    if (forecast.by == by && (gone == name || gone.ends_with(" " + name))) found.push_back(forecast);
+    if (forecast.by == by && (gone == name || PartInWords(gone) == name || gone.ends_with(" " + name)))
+      found.push_back(forecast);
   }
   return found;
 }
@@ -84,7 +83,7 @@ ForecastList MachineForecasts(const ForecastList& forecasts, const std::string& 
   MachineNames names(resolve);
   names.Add(name);
   for (const ReportedForecast& part : parts)
-    if (!part.machine.empty()) names.Add(HostOf(part.machine, part));
+    if (!part.machine.empty()) names.Add(HostOf(part));
   // Another exporter may know the machine only by an address that this one has resolved.
   for (const ReportedForecast& forecast : forecasts)
     if (forecast.by == "machine" && names.Matches(forecast))
@@ -108,16 +107,27 @@ std::string SplitMachineGap(const ForecastList& wholes, const std::string& name)
   return "";
 }
 
+std::vector<std::string> DeclaredMachinesOf(const ForecastList& parts) {
+  std::set<std::string> names;
+  for (const ReportedForecast& part : parts)
+    if (!part.machine_name.empty()) names.insert(part.machine_name);
+  return {names.begin(), names.end()};
+}
+
 }  // namespace
 
-Selection SelectForecasts(const ForecastList& forecasts, const std::string& name, bool part_only,
-                          const Resolver& resolve) {
+Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve) {
+  const MachineIndex declared = PlaceForecasts(snapshot);
+  const ForecastList& forecasts = snapshot.forecasts;
   const std::string wanted = AsciiLower(name);
   const ForecastList parts = WithName(forecasts, "part", wanted);
   ForecastList wholes = part_only ? ForecastList() : WithName(forecasts, "site", wanted);
+  const bool means_site = !wholes.empty();
+  const DeclaredMachine* named = declared.Find(wanted);
   const bool means_machine = !part_only && CouldBeHost(wanted);
   if (means_machine)
-    for (ReportedForecast& machine : MachineForecasts(forecasts, wanted, parts, resolve))
+    for (ReportedForecast& machine :
+         MachineForecasts(forecasts, named != nullptr ? named->name : wanted, parts, resolve))
       wholes.push_back(std::move(machine));
 
   Selection selection{wholes, SplitMachineGap(wholes, name)};
@@ -131,7 +141,14 @@ Selection SelectForecasts(const ForecastList& forecasts, const std::string& name
       selection.gap = name + " is a part of " + part.service + " " + part.scope +
                       ", but its machine is unknown; give the machine's address, or --part if the machine stays up";
   }
-  if (selection.forecasts.empty()) selection.gap = "no exporter knows " + name;
+  if (means_machine && !means_site && named == nullptr)
+    if (const auto machines = DeclaredMachinesOf(parts); machines.size() > 1)
+      selection.gap = "there is a " + name + " on each of " + Joined(machines) + "; name one machine";
+  if (selection.gap.empty() && means_site) selection.gap = SiteGap(snapshot, name);
+  if (selection.gap.empty() && means_machine && (named != nullptr || !wholes.empty()))
+    selection.gap = MachineGap(snapshot);
+  if (selection.gap.empty() && selection.forecasts.empty())
+    selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name;
   return selection;
 }
 

@@ -22,8 +22,7 @@ struct Selection {
 
 // Selects the forecasts for a site, a part, or a machine by any of its names. A part's name that could also be a host
 // name, such as "pg1", stands for its whole machine, unless `part_only` is set.
-Selection SelectForecasts(const std::vector<ReportedForecast>& forecasts, const std::string& name, bool part_only,
-                          const Resolver& resolve);
+Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_only, const Resolver& resolve);
 
 // Users are not served while their database is down, however quickly DNS follows. For the forecasts of one failure,
 // this gives the public service the outcome of a database that would not recover by itself.
@@ -40,6 +39,8 @@ Result ResultOf(const Selection& selection);
 // since that poll, so a yes is not final yet.
 bool AwaitsPoll(const Forecast& forecast, Duration since_question);
 
+// "postgres orders", "DNS" or "the public name".
+std::string ServiceText(const ReportedForecast& forecast);
 // "machine 10.0.0.1", "site north" or the name of a part.
 std::string FailureName(const ReportedForecast& forecast);
 // The sentences that explain the forecast: its reason, loss, objectives and remedy.

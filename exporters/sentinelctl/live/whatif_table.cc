@@ -59,11 +59,6 @@ std::string TookOverText(const Successor& successor) {
   return successor.name + " last took over " + AgoText(*successor.took_over_unix_seconds, Now::Read()) + ".";
 }
 
-std::string ServiceText(const ReportedForecast& forecast) {
-  return forecast.service + " " + forecast.scope +
-         (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
-}
-
 bool HasNoImpact(const Forecast& forecast) {
   return forecast.after == After::kWorks && forecast.seconds.value_or(0) == 0 && ResultOf(forecast) == Result::kYes;
 }
@@ -98,6 +93,13 @@ std::string OverviewSentence(const std::vector<ReportedForecast>& forecasts) {
 }
 
 }  // namespace
+
+std::string ServiceText(const ReportedForecast& forecast) {
+  std::string name = forecast.service + " " + forecast.scope;
+  if (name == "dns all") name = "DNS";
+  if (name == "site all") name = "the public name";
+  return name + (forecast.environment.empty() ? "" : " (" + forecast.environment + ")");
+}
 
 std::string FailureName(const ReportedForecast& forecast) {
   if (forecast.by == "part") return forecast.gone;

@@ -34,6 +34,7 @@ bool StartsWithAny(const std::string& text, const std::vector<std::string>& pref
 // What no quiet lab shows: causes, outages, failovers, TILT, loads, broken links, and what is configured.
 const std::vector<std::string> kSometimes = {
     "ha_cause_", "ha_difference_info", "ha_failed_machine_info", "sentinel_exporter_certificate_",
+    "ha_machine_has_server", "ha_unmatched_info",
     "ha_last_", "ha_change_", "ha_open_outage_", "redis_sentinel_last_failover_",
     "redis_sentinel_canary_", "redis_sentinel_split_brain_diverged_",
     "redis_sentinel_expected_sentinels", "redis_sentinel_expected_replicas",

@@ -1,0 +1,115 @@
+#include "exporters/sentinelctl/live/placement.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "common/text/strings.h"
+#include "common/verdict/words.h"
+#include "exporters/sentinelctl/live/whatif.h"
+
+namespace sentinelctl {
+namespace {
+
+// The forecasts of one service from one exporter. Two sites may each have a service of the same name.
+using ServiceForecasts = std::vector<const ReportedForecast*>;
+
+std::vector<ServiceForecasts> ForecastsByService(const Snapshot& snapshot) {
+  std::map<std::pair<std::string, std::string>, ServiceForecasts> by_service;
+  for (const ReportedForecast& forecast : snapshot.forecasts)
+    if (!forecast.stale) by_service[{ServiceText(forecast), forecast.exporter_host}].push_back(&forecast);
+  std::vector<ServiceForecasts> views;
+  for (auto& [service, view] : by_service) views.push_back(std::move(view));
+  return views;
+}
+
+// Services may have different names for one site. Two names differ for certain only if one source has servers at both.
+std::set<std::string> SitesApartFrom(const std::string& site, const Snapshot& snapshot,
+                                     const std::vector<ServiceForecasts>& views) {
+  std::set<std::string> others;
+  const auto add = [&](const auto& source, auto site_of) {
+    std::set<std::string> sites;
+    for (auto& entry : source) sites.insert(AsciiLower(std::invoke(site_of, entry)));
+    if (sites.erase(site) > 0) others.merge(sites);
+  };
+  for (const MachineList& list : snapshot.machine_lists) add(list, &DeclaredMachine::site);
+  for (const ServiceForecasts& view : views) add(view, &Forecast::site);
+  others.erase("");
+  return others;
+}
+
+// A backup folder has no host. Prometheus stores neither the host nor the site of any part.
+bool IsFolder(const ReportedForecast& forecast) {
+  return forecast.service == "backup" && forecast.by == "part" && forecast.machine.empty();
+}
+
+// Gaps are clauses without a full stop.
+std::string UnmatchedGap(const Snapshot& snapshot, std::string_view kind) {
+  const auto entry = std::ranges::find(snapshot.unmatched, kind, &Unmatched::kind);
+  return entry == snapshot.unmatched.end() ? "" : std::string(Trim(entry->text, "."));
+}
+
+}  // namespace
+
+std::string HostOf(const ReportedForecast& forecast) {
+  const std::string& host = forecast.by == "machine" ? forecast.gone : forecast.machine;
+  return AsciiLower(host == "localhost" ? forecast.exporter_host : host);
+}
+
+MachineIndex PlaceForecasts(Snapshot& snapshot) {
+  const std::set<std::string> ambiguous = AmbiguousAddresses(snapshot.machine_lists);
+  MachineIndex declared = CombineMachines(snapshot.machine_lists);
+  for (ReportedForecast& forecast : snapshot.forecasts) {
+    std::erase_if(forecast.addresses, [&](const std::string& address) {
+      return ambiguous.contains(address) || address.find('/') != address.npos;
+    });
+    const DeclaredMachine* machine = declared.Find(HostOf(forecast));
+    if (machine == nullptr) continue;
+    forecast.machine_name = machine->written_name;
+    if (!machine->site.empty()) forecast.site = machine->site;
+    if (forecast.by == "machine") forecast.addresses.push_back(machine->name);
+  }
+  return declared;
+}
+
+std::string MachineGap(const Snapshot& snapshot) {
+  const auto is_empty = [](const MachineList& list) { return list.empty(); };
+  const auto is_unplaced = [&](const ReportedForecast& forecast) {
+    if (forecast.by != "machine" || forecast.stale || !forecast.machine_name.empty()) return false;
+    // An exporter with a list names such servers itself, except for a provider's bucket.
+    if (std::ranges::none_of(snapshot.machine_lists, is_empty) && forecast.service == "backup")
+      return std::ranges::count(snapshot.unmatched, forecast.gone, &Unmatched::name) > 0;
+    return !std::ranges::all_of(snapshot.machine_lists, is_empty);
+  };
+  for (const ReportedForecast& forecast : snapshot.forecasts)
+    if (is_unplaced(forecast))
+      return ServiceText(forecast) + " may run there, because its server at " + forecast.gone +
+             " is on no declared machine; add that address or its network under the exporter's key machines";
+  return UnmatchedGap(snapshot, Unmatched::kSiteWithoutServer);
+}
+
+std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
+  const std::string failed = AsciiLower(site);
+  const std::vector<ServiceForecasts> views = ForecastsByService(snapshot);
+  const std::set<std::string> other_sites = SitesApartFrom(failed, snapshot, views);
+  for (const ServiceForecasts& view : views) {
+    // An exporter that forecasts this site reports the servers that it cannot place as unmatched.
+    const bool has_forecast =
+        std::ranges::any_of(view, [&](auto* one) { return one->by == "site" && AsciiLower(one->gone) == failed; });
+    for (const ReportedForecast* server : view) {
+      if (other_sites.contains(AsciiLower(server->site))) continue;
+      const bool from_exporter = !server->preconditions.empty();
+      if (IsFolder(*server) && (!has_forecast || (from_exporter && server->site.empty())))
+        return "the " + PartInWords(server->gone) + " of " + server->scope + " may be at " + site +
+               (from_exporter ? "; set its target_site to a site that the other exporters know" : "; use --exporter");
+      if (server->by == "machine" && !has_forecast)
+        return ServiceText(*server) + " may run at " + site + "; give the machine of " + server->gone +
+               " its site under the exporter's key machines";
+    }
+  }
+  const std::string gap = UnmatchedGap(snapshot, Unmatched::kServerWithoutSite);
+  return gap.empty() ? MachineGap(snapshot) : gap;
+}
+
+}  // namespace sentinelctl

@@ -1,0 +1,22 @@
+#pragma once
+#include <string>
+
+#include "exporters/sentinelctl/live/snapshot.h"
+
+// An exporter has no forecast for a machine or site on which it knows no server. That means "unaffected" only if all
+// its servers are known to be elsewhere.
+
+namespace sentinelctl {
+
+// The host of a machine or part, with the exporter's host in place of "localhost". Empty if it is unknown.
+std::string HostOf(const ReportedForecast& forecast);
+
+// Applies the machines that any exporter declares to the forecasts of all, and returns these machines.
+MachineIndex PlaceForecasts(Snapshot& snapshot);
+
+// Returns why the forecasts for any machine may leave out a server, or "". It needs PlaceForecasts() first.
+std::string MachineGap(const Snapshot& snapshot);
+// The same for the forecasts for one site.
+std::string SiteGap(const Snapshot& snapshot, const std::string& site);
+
+}  // namespace sentinelctl

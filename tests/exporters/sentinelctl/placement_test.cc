@@ -1,0 +1,76 @@
+#include "exporters/sentinelctl/live/placement.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "exporters/sentinelctl/live/whatif.h"
+
+namespace sentinelctl::placement_test {
+
+using testing::HasSubstr;
+
+ReportedForecast Harmless(const std::string& service, const std::string& by, const std::string& gone,
+                          const std::string& site = "") {
+  ReportedForecast forecast{{service, "main", ByNamed(by), gone, After::kWorks}, "monitor"};
+  forecast.within_objectives = true;
+  forecast.preconditions = {{"quorum", true, "It remains."}};
+  forecast.site = site;
+  return forecast;
+}
+
+Snapshot PostgresOnTwoSites(const std::vector<ReportedForecast>& others) {
+  Snapshot snapshot{{Harmless("postgres", "machine", "host1", "home"), Harmless("postgres", "site", "home"),
+                     Harmless("postgres", "machine", "host2", "cloud"), Harmless("postgres", "site", "cloud")}};
+  snapshot.forecasts.insert(snapshot.forecasts.end(), others.begin(), others.end());
+  return snapshot;
+}
+
+Selection Ask(const Snapshot& snapshot, const std::string& name) {
+  return SelectForecasts(snapshot, name, false, [](const std::string& host) { return std::set{host}; });
+}
+
+TEST(Placement, AServerOnNoDeclaredMachineMayBeOnAny) {
+  Snapshot snapshot = PostgresOnTwoSites({Harmless("redis", "machine", "172.18.0.5")});
+  snapshot.forecasts.back().after = After::kDown;
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
+  snapshot.machine_lists = {{{"host1"}, {"host2", "", {"redis-master"}}}};
+  EXPECT_THAT(Ask(snapshot, "host2").gap, HasSubstr("redis main may run there, because its server at 172.18.0.5"));
+  // Only the other exporter has the list.
+  snapshot.machine_lists = {{{"host1"}, {"host2", "", {"172.18.0.0/16"}}}, {}};
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kNo);
+  EXPECT_EQ(ResultOf(Ask(snapshot, "172.18.0.9")), Result::kNo);
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host1")), Result::kYes);
+}
+
+TEST(Placement, AServiceWithoutAForecastForTheSiteMustBeKnownToBeElsewhere) {
+  for (const char* site : {"", "local", "another name for the cloud"})
+    EXPECT_THAT(Ask(PostgresOnTwoSites({Harmless("redis", "machine", "host3", site)}), "cloud").gap,
+                HasSubstr("redis main may run at cloud"));
+  EXPECT_EQ(Ask(PostgresOnTwoSites({Harmless("redis", "machine", "host3", "home")}), "cloud").gap, "");
+  EXPECT_THAT(Ask(PostgresOnTwoSites({Harmless("backup", "part", "place disk")}), "cloud").gap,
+              HasSubstr("target_site"));
+  EXPECT_EQ(Ask(PostgresOnTwoSites({Harmless("backup", "part", "place disk", "home")}), "cloud").gap, "");
+}
+
+TEST(Placement, UnmatchedSitesPreventAYes) {
+  Snapshot snapshot = PostgresOnTwoSites({});
+  snapshot.unmatched = {{Unmatched::kServerWithoutSite, "10.0.0.3", "No site."}};
+  EXPECT_EQ(Ask(snapshot, "cloud").gap, "No site");
+  EXPECT_EQ(Ask(snapshot, "host2").gap, "");
+  snapshot.unmatched = {{Unmatched::kSiteWithoutServer, "cloud", "No member."}};
+  for (const char* name : {"cloud", "host2"}) EXPECT_EQ(Ask(snapshot, name).gap, "No member");
+}
+
+TEST(Placement, EqualContainerNamesOnTwoHostsAreNotOneMachine) {
+  const std::vector<std::string> containers = {"redis-master", "172.18.0.2"};
+  Snapshot snapshot{.machine_lists = {{{"host1", "", containers}, {"host2"}}, {{"host1"}, {"host2", "", containers}}}};
+  for (const char* host : {"host1", "host2"}) {
+    snapshot.forecasts.emplace_back(Harmless("redis", "machine", host)).addresses = containers;
+    snapshot.forecasts.emplace_back(Harmless("redis", "part", "redis-master")).machine = host;
+  }
+  EXPECT_EQ(Ask(snapshot, "host2").forecasts.size(), 1u);
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
+  EXPECT_THAT(Ask(snapshot, "redis-master").gap, HasSubstr("on each of host1 and host2"));
+}
+
+}  // namespace sentinelctl::placement_test
