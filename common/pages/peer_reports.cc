@@ -29,7 +29,8 @@ std::size_t EntriesIn(JsonView all) {
     entries += report["now"]["rows"].Items().size() + report["next"]["rows"].Items().size();
     for (JsonView forecast : report["plugs"].Items()) {
       ++entries;
-      for (const char* list : {"preconditions", "assumptions", "successors"}) entries += forecast[list].Items().size();
+      for (const char* list : {"preconditions", "assumptions", "general_assumptions", "successors"})
+        entries += forecast[list].Items().size();
     }
   }
   for (auto& [name, addresses] : all["machines"].Members()) entries += addresses.Items().size();
@@ -94,6 +95,8 @@ Forecast ForecastIn(JsonView value) {
                     TextOf(value["machine"]),
                     PreconditionsIn(value["preconditions"])};
   for (JsonView sentence : value["assumptions"].Items()) forecast.assumptions.push_back(TextOf(sentence));
+  for (JsonView sentence : value["general_assumptions"].Items())
+    forecast.general_assumptions.push_back(TextOf(sentence));
   for (JsonView successor : value["successors"].Items())
     forecast.successors.push_back({NameIn(successor["name"]), successor["took_over"].Number()});
   forecast.active_part = NameIn(value["active_part"]);

@@ -77,6 +77,8 @@ JsonObject ForecastJson(const Forecast& forecast) {
                      {"switchover", NonEmpty(forecast.switchover)},
                      {"site", NonEmpty(forecast.site)},
                      {"role", NonEmpty(forecast.role)}};
+  if (const auto& general = forecast.general_assumptions; !general.empty())
+    json.emplace_back("general_assumptions", JsonArray(general.begin(), general.end()));
   if (!forecast.healthy.IsUnknown()) json.emplace_back("healthy", forecast.healthy.IsYes());
   return json;
 }
@@ -112,6 +114,7 @@ void DropPreconditions(std::vector<Report>& reports) {
     for (Forecast& forecast : report.forecasts) {
       forecast.preconditions.clear();
       forecast.assumptions.clear();
+      forecast.general_assumptions.clear();
     }
 }
 

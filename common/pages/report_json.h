@@ -12,7 +12,8 @@
 //                 "next": likewise, and "survival": see SurvivalName(),
 //                 "plugs": [{"service", "scope", "by", "gone", "after", "why", "seconds", "measured", "lost_seconds",
 //                            "within_objectives", "remedy", "machine", "site", "role", "healthy", "active_part",
-//                            "switchover", "assumptions": [text], "successors": [{"name", "took_over"}],
+//                            "switchover", "assumptions": [text], "general_assumptions": [text],
+//                            "successors": [{"name", "took_over"}],
 //                            "preconditions": [{"name", "state", "evidence", "age_seconds", "remedy"}]}]}],
 //    "machines": {"pg1": ["10.0.0.1"]}, "declared_machines": [{"name", "site", "addresses"}],
 //    "unmatched": [{"kind", "name", "text"}]}

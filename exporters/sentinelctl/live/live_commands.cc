@@ -12,6 +12,7 @@
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/live/names.h"
+#include "exporters/sentinelctl/live/placement.h"
 #include "exporters/sentinelctl/live/status.h"
 #include "exporters/sentinelctl/live/whatif.h"
 
@@ -68,6 +69,7 @@ struct WhatIfAnswer {
   Result result = Result::kYes;
   std::vector<std::string> gaps = {};
   std::vector<std::pair<std::string, std::vector<ReportedForecast>>> by_name = {};  // The name is empty for all.
+  std::vector<std::string> assumed_elsewhere = {};
 };
 
 // For the list of all failures.
@@ -98,6 +100,7 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
   if (snapshot.forecasts.empty()) {
     if (answer.gaps.empty()) answer.gaps.push_back("the exporters have no forecasts");
   } else if (command.operands.empty()) {
+    PlaceForecasts(snapshot);
     answer.by_name.emplace_back("", WithDependencies(snapshot.forecasts));
     if (std::any_of(snapshot.forecasts.begin(), snapshot.forecasts.end(),
                     [](auto& forecast) { return forecast.stale; }))
@@ -111,6 +114,8 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
       if (command.Has("planned")) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
       answer.result = Worse(answer.result, ResultOf(selection));
       if (!selection.gap.empty()) answer.gaps.push_back(selection.gap);
+      for (const std::string& other : selection.assumed_elsewhere)
+        if (std::ranges::count(answer.assumed_elsewhere, other) == 0) answer.assumed_elsewhere.push_back(other);
       answer.by_name.emplace_back(name, std::move(selection.forecasts));
     }
     if (resolving.Over()) answer.gaps.push_back("name resolution timed out, so some forecasts may not have matched");
@@ -122,17 +127,21 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
 std::string FirstObstacle(const WhatIfAnswer& answer) {
   for (auto& [name, forecasts] : answer.by_name)
     for (const ReportedForecast& forecast : forecasts)
-      if (ResultOf(forecast) != Result::kYes)
-        return forecast.service + " " + forecast.scope + ": " + ForecastDetails(forecast);
+      if (ResultOf(forecast) != Result::kYes) return ServiceText(forecast) + ": " + ForecastDetails(forecast);
   return answer.gaps.empty() ? "" : answer.gaps.front();
+}
+
+// The width of a terminal, or a readable one for a file.
+int ColumnsOf(int descriptor) {
+  winsize size{};
+  if (ioctl(descriptor, TIOCGWINSZ, &size) != 0) return 100;
+  return size.ws_col > 0 ? size.ws_col : 80;
 }
 
 // Replaces the last line of a terminal. A log gets no progress.
 void ShowProgress(const std::string& text) {
   if (!isatty(STDERR_FILENO)) return;
-  winsize size{};
-  const int columns = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
-  std::fprintf(stderr, "\r\033[K%.*s", columns - 1, OneLine(text).c_str());
+  std::fprintf(stderr, "\r\033[K%.*s", ColumnsOf(STDERR_FILENO) - 1, OneLine(text).c_str());
 }
 
 bool IsProvisionalYes(const WhatIfAnswer& answer, Duration since_question) {
@@ -180,6 +189,28 @@ std::string WhatIfJson(const WhatIfAnswer& answer, const std::string& sentence) 
   return ResultJson(answer.result, answer.gaps, {{"answer", sentence}, {"forecasts", items}});
 }
 
+// `all` has the forecasts for all names.
+std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedForecast>& all, bool explain,
+                       const std::string& sentence) {
+  const std::size_t columns = ColumnsOf(STDOUT_FILENO);
+  const bool has_names = !answer.by_name.empty() && !answer.by_name.front().first.empty();
+  std::string text;
+  if (explain) {
+    text = Checklists(all, columns) + AssumptionsText({}, answer.assumed_elsewhere, columns);
+  } else if (!has_names) {
+    text = FailureList(all, columns);
+  } else {
+    for (auto& [name, forecasts] : answer.by_name) {
+      if (answer.by_name.size() > 1 && !forecasts.empty()) text += "If " + name + " fails:\n";
+      text += ImpactList(forecasts, DecidingForecast(answer.result, all), columns);
+    }
+    if (answer.result == Result::kYes) text += AssumptionsText(all, answer.assumed_elsewhere, columns);
+  }
+  if (!text.empty()) text += "\n";
+  // Scripts read the last line.
+  return text + (isatty(STDOUT_FILENO) ? Wrapped("", sentence, columns) : sentence + "\n");
+}
+
 }  // namespace
 
 Result RunStatus(const CommandLine& command) {
@@ -205,19 +236,16 @@ Result RunWhatIf(const CommandLine& command) {
   const auto options = ReadWhatIfOptions(command);
   if (!options.ok()) return Fail(options.status());
   const WhatIfAnswer answer = WaitForYes(command, *options);
-  for (const std::string& gap : answer.gaps) Warn(gap);
-  if (command.Has("wait") && answer.result != Result::kYes) Warn("gave up after " + command.Get("wait"));
   std::vector<ReportedForecast> all;
-  std::string text;
-  for (auto& [name, forecasts] : answer.by_name) {
-    all.insert(all.end(), forecasts.begin(), forecasts.end());
-    text += ForecastTable(forecasts, command.Has("explain"));
-  }
+  for (auto& [name, forecasts] : answer.by_name) all.insert(all.end(), forecasts.begin(), forecasts.end());
   const std::string sentence =
       AnswerSentence(answer.result, command.operands, all, answer.gaps.empty() ? "" : answer.gaps.front());
+  // A terminal shows both streams, so it would have the gap in the answer twice.
+  for (const std::string& gap : answer.gaps)
+    if (!isatty(STDOUT_FILENO) || sentence.find(gap) == sentence.npos) Warn(gap);
+  if (command.Has("wait") && answer.result != Result::kYes) Warn("gave up after " + command.Get("wait"));
   if (command.Has("json")) return Print(WhatIfJson(answer, sentence), answer.result);
-  if (!command.Has("explain")) text += AssumptionsText(all);
-  return Print(text + (text.empty() ? "" : "\n") + sentence + "\n", answer.result);
+  return Print(WhatIfText(answer, all, command.Has("explain"), sentence), answer.result);
 }
 
 }  // namespace sentinelctl

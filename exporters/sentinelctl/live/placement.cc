@@ -112,4 +112,14 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
   return gap.empty() ? MachineGap(snapshot) : gap;
 }
 
+std::vector<std::string> AssumedElsewhere(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected) {
+  std::set<std::string> names;
+  for (const ReportedForecast& forecast : snapshot.forecasts) {
+    if (forecast.by == "machine" && forecast.machine_name.empty()) names.insert(ServiceText(forecast));
+    if (IsFolder(forecast) && forecast.after != After::kWorks) names.insert(PartInWords(forecast.gone));
+  }
+  for (const ReportedForecast& forecast : selected) names.erase(ServiceText(forecast));
+  return {names.begin(), names.end()};
+}
+
 }  // namespace sentinelctl

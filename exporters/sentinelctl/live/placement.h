@@ -19,4 +19,8 @@ std::string MachineGap(const Snapshot& snapshot);
 // The same for the forecasts for one site.
 std::string SiteGap(const Snapshot& snapshot, const std::string& site);
 
+// Names what an answer about a machine leaves out without proof: the backup folders that hold the only valid backups,
+// and, if no machines are declared, the services that are not `selected`.
+std::vector<std::string> AssumedElsewhere(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected);
+
 }  // namespace sentinelctl

@@ -100,8 +100,7 @@ std::string SplitMachineGap(const ForecastList& wholes, const std::string& name)
     for (auto b = std::next(a); b != wholes.end(); ++b) {
       const bool same_exporter = IsSameService(*a, *b) && a->exporter_host == b->exporter_host;
       if (same_exporter && a->by == "machine" && b->by == "machine" && a->gone != b->gone)
-        return a->service + " " + a->scope + " takes " + a->gone + " and " + b->gone +
-               " for two machines, but both are " + name +
+        return ServiceText(*a) + " takes " + a->gone + " and " + b->gone + " for two machines, but both are " + name +
                "; list them as its addresses under the exporter's key machines";
     }
   return "";
@@ -138,7 +137,7 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
     };
     if (std::none_of(wholes.begin(), wholes.end(), is_as_bad)) selection.forecasts.push_back(part);
     if (means_machine && std::none_of(wholes.begin(), wholes.end(), covers))
-      selection.gap = name + " is a part of " + part.service + " " + part.scope +
+      selection.gap = name + " is a part of " + ServiceText(part) +
                       ", but its machine is unknown; give the machine's address, or --part if the machine stays up";
   }
   if (means_machine && !means_site && named == nullptr)
@@ -149,6 +148,7 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
     selection.gap = MachineGap(snapshot);
   if (selection.gap.empty() && selection.forecasts.empty())
     selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name;
+  if (means_machine && !means_site) selection.assumed_elsewhere = AssumedElsewhere(snapshot, selection.forecasts);
   return selection;
 }
 
@@ -175,8 +175,8 @@ void RequireNoActiveRole(Forecast& forecast) {
   const std::string evidence =
       (forecast.active_part.empty() ? forecast.gone : forecast.active_part) + " has the active role.";
   const std::string remedy =
-      forecast.switchover.empty() ? "Switch over first." : "Switch over first: " + forecast.switchover;
-  forecast.preconditions.push_back({"no_active_role", false, evidence, std::nullopt, remedy});
+      forecast.switchover.empty() ? "Switch over first." : std::string(kBeforeCommand) + forecast.switchover;
+  forecast.preconditions.push_back({kNoActiveRole, false, evidence, std::nullopt, remedy});
   // If no successor is ready, its reason matters more, because the switchover would fail for it too.
   if (forecast.after > After::kTakesOver) return;
   forecast.why = evidence;

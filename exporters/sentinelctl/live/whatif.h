@@ -17,7 +17,8 @@ using Resolver = std::function<std::set<std::string>(const std::string& host)>;
 // The forecasts that apply to one name.
 struct Selection {
   std::vector<ReportedForecast> forecasts;
-  std::string gap = {};  // Why they do not cover the failure, if they do not.
+  std::string gap = {};                             // Why they do not cover the failure, if they do not.
+  std::vector<std::string> assumed_elsewhere = {};  // What is not known to be on another machine.
 };
 
 // Selects the forecasts for a site, a part, or a machine by any of its names. A part's name that could also be a host
@@ -28,7 +29,9 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
 // this gives the public service the outcome of a database that would not recover by itself.
 void ApplyDependencies(std::vector<ReportedForecast>& forecasts);
 
-// Planned work must not rely on a failover. This adds the failed precondition `no_active_role` if it would.
+inline constexpr std::string_view kBeforeCommand = "Switch over first: ";
+inline constexpr char kNoActiveRole[] = "no_active_role";
+// Planned work must not rely on a failover. This adds the failed precondition kNoActiveRole if it would.
 void RequireNoActiveRole(Forecast& forecast);
 
 // Yes if the service continues or fails over within its objectives, and all preconditions are met.
@@ -41,15 +44,28 @@ bool AwaitsPoll(const Forecast& forecast, Duration since_question);
 
 // "postgres orders", "DNS" or "the public name".
 std::string ServiceText(const ReportedForecast& forecast);
-// "machine 10.0.0.1", "site north" or the name of a part.
+// "machine db1", "site north" or "pg1 on db1".
 std::string FailureName(const ReportedForecast& forecast);
-// The sentences that explain the forecast: its reason, loss, objectives and remedy.
+// The sentences that decide the forecast, and its remedy.
 std::string ForecastDetails(const ReportedForecast& forecast);
-// One line for each forecast, worst first. The services on which a failure has no impact share a line. With `explain`
-// they do not, and the checklist follows each line.
-std::string ForecastTable(std::vector<ReportedForecast> forecasts, bool explain);
-// Lists what the favourable forecasts assume, each sentence once.
-std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts);
+// The worst forecast that has this result, unless that is yes. The answer gives its reason.
+const ReportedForecast* DecidingForecast(Result result, const std::vector<ReportedForecast>& forecasts);
+
+// The following texts are broken into lines of at most `columns`.
+
+// What precedes the answer for one name: a line for each affected service, worst first, and one for all others.
+std::string ImpactList(const std::vector<ReportedForecast>& forecasts, const ReportedForecast* deciding,
+                       std::size_t columns);
+// Lists the first few assumptions that are particular to this set-up, and counts the rest.
+std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts,
+                            const std::vector<std::string>& assumed_elsewhere, std::size_t columns);
+// All failures, worst first. Those without impact share one line.
+std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
+// Each forecast with its preconditions, assumptions and successors.
+std::string Checklists(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
+// Puts `lead` before `text`, and indents the further lines to match. A switchover command stays whole, to be copied.
+std::string Wrapped(const std::string& lead, const std::string& text, std::size_t columns);
+
 // The sentence that answers the question about `names`, or summarises all failures if there is none. `gap` is the first
 // reason why the forecasts are incomplete.
 std::string AnswerSentence(Result result, const std::vector<std::string>& names,

@@ -122,15 +122,26 @@ TEST(WhatIf, ListsTheWorstFirstAndExplainsOnRequest) {
   ReportedForecast stall = Make("part", "pg2", "works");
   stall.seconds = 40;
   stall.within_objectives = false;
-  EXPECT_EQ(ForecastTable({stall, failover, Make("machine", "localhost", "down", "dns")}, false),
-            "IF THIS FAILS               SERVICE        THEN\n"
-            "machine watch1.example.org  dns main       DOWN               Why.\n"
-            "pg1                         postgres main  down up to 27 s    Why. Data loss: up to 3.00 s of writes.\n"
-            "pg2                         postgres main  stalls up to 40 s  Why. This exceeds the RTO or RPO.\n");
+  EXPECT_EQ(
+      FailureList({stall, failover, Make("part", "place copy", "works"), Make("machine", "localhost", "down", "redis"),
+                   Make("machine", "localhost", "works"), Make("site", "cloud", "works")},
+                  64),
+      "If machine watch1.example.org fails:\n"
+      "  redis main  DOWN: Why.\n"
+      "If pg1 fails:\n"
+      "  postgres main  down up to 27 s: Why. Data loss: up to 3.00 s\n"
+      "                 of writes.\n"
+      "If pg2 fails:\n"
+      "  postgres main  stalls up to 40 s: Why. This exceeds the RTO or\n"
+      "                 RPO.\n"
+      "Failures with no impact: site cloud and backup location copy.\n");
   stall.preconditions = {{"quorum", true, "2 of 3 remain.", 2}, {"route", Tri(), "No route.", {}, "Set routes."}};
-  EXPECT_THAT(ForecastTable({stall}, true), HasSubstr("    met      quorum  2 of 3 remain. (2 s ago)\n"
-                                                      "    unknown  route   No route.\n"
-                                                      "                     Remedy: Set routes.\n"));
+  stall.successors = {{"pg2", Now::Read().unix_seconds - 3 * 86'400 - 60}, {"pg3"}};
+  EXPECT_THAT(Checklists({stall}, 80), HasSubstr("  met      quorum: 2 of 3 remain. (2 s ago)\n"
+                                                 "  unknown  route: No route.\n"
+                                                 "           Remedy: Set routes.\n"
+                                                 "  history  pg2 last took over 3 d"));
+  EXPECT_THAT(Checklists({stall}, 80), HasSubstr("pg3 has not been seen to take over."));
 }
 
 ReportedForecast Failover(const std::string& by, const std::string& gone, const std::string& service = "postgres") {
@@ -141,24 +152,43 @@ ReportedForecast Failover(const std::string& by, const std::string& gone, const 
   return forecast;
 }
 
-TEST(WhatIf, FoldsTheServicesWithoutImpactUnlessItExplains) {
-  const std::vector<ReportedForecast> forecasts = {Make("machine", "db1", "works", "dns"), Failover("machine", "db1"),
-                                                   Make("machine", "db1", "works", "redis")};
-  EXPECT_EQ(ForecastTable(forecasts, false),
-            "IF THIS FAILS  SERVICE        THEN\n"
-            "machine db1    postgres main  down up to 27 s  Why.\n"
-            "machine db1    2 services     no impact        dns main and redis main\n");
-  EXPECT_THAT(ForecastTable(forecasts, true), HasSubstr("redis main     no impact"));
+TEST(WhatIf, FoldsTheServicesWithoutImpactAndUsesKnownNames) {
+  std::vector<ReportedForecast> forecasts = {Make("machine", "db1", "works", "dns"),
+                                             Make("machine", "db1", "works", "site"), Failover("machine", "db1"),
+                                             Failover("machine", "db1")};
+  forecasts[0].scope = forecasts[1].scope = "all";
+  EXPECT_EQ(ImpactList(forecasts, nullptr, 80),
+            "postgres main  down up to 27 s: Why.\nThere is no impact on DNS and the public name.\n");
 }
 
-TEST(WhatIf, StatesAssumptionsOnceAndWhenTheSuccessorLastTookOver) {
+TEST(WhatIf, ARefusalGivesTheDecidingPreconditionOnce) {
+  ReportedForecast slow = Failover("machine", "10.0.0.1", "redis");
+  slow.why = "The Sentinels promote a replica automatically. The replica lags.";
+  slow.within_objectives = false;
+  slow.preconditions = {{"quorum", true, "2 of 3 remain."}, {"rto", false, "It takes 27 s; the objective is 10 s."}};
+  EXPECT_EQ(ImpactList({slow}, &slow, 80), "redis main  down up to 27 s\n");
+  EXPECT_EQ(AnswerSentence(Result::kNo, {"Cache1"}, {slow}, ""),
+            "No: do not switch off Cache1 yet, because of redis main: It takes 27 s; the objective is 10 s. The "
+            "replica lags.");
+}
+
+TEST(WhatIf, StatesParticularAssumptionsOnceAndCountsTheRest) {
   std::vector<ReportedForecast> forecasts = {Failover("machine", "db1"), Failover("machine", "db1", "redis")};
-  for (ReportedForecast& forecast : forecasts) forecast.assumptions = {"The links work."};
-  EXPECT_EQ(AssumptionsText(forecasts),
-            "\nAssumed, and not checked:\n- The links work. (postgres main and redis main)\n");
-  forecasts[0].successors = {{"pg2", Now::Read().unix_seconds - 3 * 86'400 - 60}, {"pg3"}};
-  EXPECT_THAT(ForecastDetails(forecasts[0]),
-              testing::MatchesRegex("Why. pg2 last took over 3 d.* ago. pg3 has not been seen to take over."));
+  for (ReportedForecast& forecast : forecasts) {
+    forecast.assumptions = {"The links work.", "No route is needed."};
+    forecast.general_assumptions = {"The links work."};
+  }
+  forecasts.push_back(Make("machine", "172.18.0.5", "down", "dns"));
+  const Selection selection = Select(forecasts, "db1");
+  EXPECT_EQ(AssumptionsText(selection.forecasts, selection.assumed_elsewhere, 80),
+            "Assumed, and not checked (--explain lists 1 more):\n"
+            "- No part of dns main is on this machine.\n"
+            "- No route is needed.\n");
+}
+
+TEST(WhatIf, DoesNotBreakASwitchoverCommand) {
+  EXPECT_EQ(Wrapped("", "pg1 leads. Switch over first: patronictl switchover main", 42),
+            "pg1 leads. Switch over first:\npatronictl switchover main\n");
 }
 
 TEST(WhatIf, EndsWithOneSentenceThatAnswers) {
@@ -197,7 +227,7 @@ TEST(WhatIf, PromisesUsersNoShortOutageIfADatabaseNeedsManualAction) {
   forecasts[1].after = After::kByHand;
   ApplyDependencies(forecasts);
   EXPECT_EQ(forecasts[0].after, After::kByHand);
-  EXPECT_THAT(ForecastTable({forecasts[0]}, false), testing::Not(HasSubstr("27 s")));
+  EXPECT_THAT(FailureList({forecasts[0]}, 80), testing::Not(HasSubstr("27 s")));
 }
 
 TEST(WhatIf, TwoAddressesOfOneMachineAreNotJudgedSeparately) {
