@@ -439,4 +439,11 @@ members:
             "c.yml:1:7: environment variable CONFIG_TEST_UNSET is not set");
 }
 
+// In quadratic time, this would take minutes.
+TEST(Config, ReadsALargeFileOnOneLine) {
+  std::string text = R"({"hosts": ["first")";
+  for (int i = 1; i < 100'000; ++i) text += R"(, "server")";
+  EXPECT_EQ(LoadText(text + "]}").hosts.size(), 100'000u);
+}
+
 }  // namespace config_test
