@@ -352,7 +352,8 @@ void CheckStore(const Scenario& s, const StoreLoss& on_loss, Checklist& list) {
     return list.Unknown(kName, "etcd has not reported its member list.", "Check etcd.endpoints and etcd.user.");
   const std::string count = std::to_string(std::max(0, votes.certain)) + " of " + std::to_string(*votes.total);
   const bool loses_server = votes.certain < *votes.total;
-  if (loses_server && s.HasPatroni()) list.Assume("Each patroni.yml lets Patroni use every server of the store.");
+  if (loses_server && s.HasPatroni())
+    list.AssumeInGeneral("Each patroni.yml lets Patroni use every server of the store.");
   if (majority.IsYes())
     return list.Met(kName, "Remaining voting servers of the store: " + count + ".", s.site.store_polled);
   list.Unknown(kName, "Voting servers of the store that are known to remain: only " + count + ".", remedy);

@@ -289,8 +289,18 @@ void CheckQuickReboot(const Scenario& s, Checklist& list) {
                  "Switch over to another member first, or set demotes_old_leader if the manager prevents that.");
 }
 
+std::string WhySlow(const Scenario& s, double promotion_seconds) {
+  const std::string wait = RoundedInWords(FailoverSeconds(s.site));
+  if (s.site.failover_time) return " failover_time is " + wait + ".";
+  std::string why = " Patroni's ttl, loop_wait and primary_race_backoff add up to " + wait + ".";
+  if (promotion_seconds > kPromotionSeconds)
+    why += " The store's election, the route or a synchronous standby need " + RoundedInWords(promotion_seconds) +
+           " more.";
+  return why;
+}
+
 void CheckWithoutLeader(const Scenario& s, Checklist& list) {
-  list.Assume("No unlogged table holds data that must survive: such tables are empty after a failover.");
+  list.AssumeInGeneral("No unlogged table holds data that must survive: such tables are empty after a failover.");
   const MemberList candidates = EligibleMembers(s);
   if (!CheckCandidate(s, candidates, list)) return;
   const MemberSnapshot* successor = candidates.at(0);
@@ -302,9 +312,9 @@ void CheckWithoutLeader(const Scenario& s, Checklist& list) {
   if (StoreKeepsMajority(s).IsNo()) return;
 
   list.ExpectSuccessor(successor->label);
-  if (s.HasPatroni()) list.Assume("No local patroni.yml has a pre_promote script that fails or hangs.");
+  if (s.HasPatroni()) list.AssumeInGeneral("No local patroni.yml has a pre_promote script that fails or hangs.");
   if (candidates.size() > 1)
-    list.Assume("The standbys may replicate from each other: their pg_hba.conf and firewalls allow it.");
+    list.AssumeInGeneral("The standbys may replicate from each other: their pg_hba.conf and firewalls allow it.");
   CheckCandidatesAreReady(s, candidates, list);
   CheckCandidatesAreAlike(s, candidates, list);
   CheckPatroniSettings(s, list);
@@ -314,8 +324,12 @@ void CheckWithoutLeader(const Scenario& s, Checklist& list) {
   const double promotion_seconds =
       std::max(kPromotionSeconds, StoreElectionSeconds(s) + std::max(route_seconds, commit_stall));
   const double failover_seconds = FailoverSeconds(s.site) + (s.site.failover_time ? 0 : promotion_seconds);
-  list.ExpectFailover(successor->label + " is promoted automatically.",
-                      std::max(failover_seconds, MarkDownSeconds(s, *successor, list)));
+  const double seconds = std::max(failover_seconds, MarkDownSeconds(s, *successor, list));
+  std::string summary = successor->label + " is promoted automatically.";
+  if (seconds > s.cluster.options.rto_objective_seconds)
+    summary += seconds > failover_seconds ? " HAProxy needs that long to mark the old leader down."
+                                          : WhySlow(s, promotion_seconds);
+  list.ExpectFailover(std::move(summary), seconds);
 }
 
 }  // namespace

@@ -161,6 +161,12 @@ TEST(PostgresForecast, RefusalNamesTheObstacleOfEachStandby) {
   EXPECT_THAT(c.Without("pg1").why, HasSubstr("pg3 is not eligible: it is too far behind."));
 }
 
+TEST(PostgresForecast, SlowFailoverNamesTheSettingsThatDecideIt) {
+  Cluster c;
+  c.options.rto_objective_seconds = 30;
+  EXPECT_THAT(c.Without("pg1").why, HasSubstr("ttl, loop_wait and primary_race_backoff add up to 40 s"));
+}
+
 TEST(PostgresForecast, PartsOnOneMachineFailTogether) {
   Cluster c;
   c.StopEtcd(3);
