@@ -622,8 +622,9 @@ groups:
             increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0
           )
 
-      # A standby that has neither streamed nor led for a day is fed from the archive (restore_command). It is always some
-      # files behind, and only PostgresRpoAtRisk applies to it.
+      # A replay that was paused is a ticket, while WAL arrives and no read route depends on it. A standby that has neither
+      # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
+      # PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -640,8 +641,22 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
               max_over_time(postgres_ha_member_writable[1d]) == 1
             )
+            unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="data_old",level=~"defect|danger",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
           )
           unless postgres:unused_broken_standby
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause="replay_paused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
           unless (
             (
               postgres:replication_lag_seconds:fresh
@@ -660,7 +675,7 @@ groups:
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
@@ -691,7 +706,7 @@ groups:
 
       # Members that respond and are not known to be unhealthy. A WAL receiver whose state the exporter may not read counts
       # as healthy. A standby that has neither streamed nor led for a day is fed from the archive (restore_command). It is
-      # always some files behind, and only PostgresRpoAtRisk applies to it.
+      # always some files behind, and only PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
       - record: postgres:healthy_members:count
         expr: >-
           count by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -714,6 +729,13 @@ groups:
                 )
                 unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
                   max_over_time(postgres_ha_member_writable[1d]) == 1
+                )
+                unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+                  label_replace(
+                    ha_cause_level_info{service="postgres",cause="data_old",level=~"defect|danger",exported_service=""},
+                    "pg_cluster", "$1", "scope", "(.+)"
+                  ),
+                  "member", "$1", "who", "(.+)"
                 )
               )
             )
@@ -919,7 +941,10 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
-            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
+            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one more.
             Find out which member is missing, and why it does not follow.
@@ -1078,6 +1103,43 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      - alert: PostgresSessionsRefused
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_canary_up and time() - timestamp(postgres_ha_canary_up) < 90
+            ) == 0
+          )
+          and on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",alert="PostgresSessionsRefused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (is)
+            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'new_sessions|full|failing|starting|refused',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients
+            after a failover to it.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - alert: PostgresHungPostmaster
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1092,6 +1154,13 @@ groups:
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
               postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
             ) == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",alert="PostgresSessionsRefused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
           )
         for: 90s
         keep_firing_for: 2m
@@ -1108,8 +1177,8 @@ groups:
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
-            The server responds to existing sessions but accepts no new ones: its postmaster hangs, or it has no connection
-            slot left. Patroni and HAProxy do not notice this. Try to open a new session yourself.
+            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
+            open a new session yourself.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
           dashboard_url: >-
@@ -1117,6 +1186,52 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      - alert: PostgresLagUnknown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_state{state="standby"}
+            ) == 1
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+            ) == 1
+          )
+          and on (namespace, env, environment, team, pg_cluster) (
+            max by (namespace, env, environment, team, pg_cluster) (
+              label_replace(
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="postgres",exported_service=""}
+                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                ),
+                "pg_cluster", "$1", "scope", "(.+)"
+              )
+            ) == 1
+          )
+          unless postgres:replication_lag_seconds:fresh
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown"
+          description: >-
+            No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
+            unknown, and so is the data loss of a failover to it.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLagUnknown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
       - record: postgres:etcd_healthy:count
         expr: >-
@@ -1138,6 +1253,7 @@ groups:
               ) > 0
             )
           )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
@@ -1158,21 +1274,50 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}: etcd{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
-            {{ if printf "postgres_ha_etcd_alarms{pg_cluster=%q,target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} >
-            0" $labels.pg_cluster $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query
-            }}has raised an alarm, such as NOSPACE at its quota, and accepts no writes{{ else }}has no quorum{{ end }}{{
-            range printf "group by (who, is)
+            has no quorum{{ range printf "group by (who, is)
             (ha_cause_info{service='postgres',scope=%q,cause=~'etcd_silent|etcd_stuck|etcd_without_majority',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            {{ if printf "postgres_ha_etcd_alarms{pg_cluster=%q,target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} >
-            0" $labels.pg_cluster $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query
-            }}Compact and defragment etcd, and disarm the alarm.{{ else }}No etcd member can commit: a majority is down, or
-            none responds. Unless failsafe_mode is on, Patroni's leader steps down after about ttl seconds.{{ end }} No
-            member can be promoted until etcd is back.
+            No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
+            steps down after about ttl seconds. No member can be promoted until etcd is back.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresDcsAlarm
+        expr: >-
+          postgres:etcd_healthy:count == 0
+          and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            ALERTS{alertname="SiteLost",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes{{ if ne $labels.target_site "local" }}
+            on site {{ $labels.target_site }}{{ end }}
+          description: >-
+            No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
+            defragment etcd first.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -1231,52 +1376,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - alert: PostgresLagUnknown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_state{state="standby"}
-            ) == 1
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
-            ) == 1
-          )
-          and on (namespace, env, environment, team, pg_cluster) (
-            max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
-                ),
-                "pg_cluster", "$1", "scope", "(.+)"
-              )
-            ) == 1
-          )
-          unless postgres:replication_lag_seconds:fresh
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown"
-          description: >-
-            No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
-            unknown, and so is the data loss of a failover to it.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLagUnknown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       # Only superusers can use the reserved connections.
       - record: postgres:connections:ratio
         expr: >-
@@ -1289,8 +1388,8 @@ groups:
           )
 
       # Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports no
-      # failure, so waiting files count as well. If no file was ever archived, they also give the duration. Thresholds:
-      # postgres:archiver_patience_seconds = 300.
+      # failure, so waiting files count as well. If no file was ever archived, they also give the duration. A backlog that
+      # the archiver is working on is a ticket. Thresholds: postgres:archiver_patience_seconds = 300.
       - alert: PostgresArchiverFailing
         expr: >-
           (
@@ -1327,9 +1426,18 @@ groups:
               )
             )
             or (
-              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_archiver_waiting_seconds
-              ) > 300
+              (
+                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_archiver_waiting_seconds
+                ) > 300
+              )
+              unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+                label_replace(
+                  ha_cause_level_info{service="postgres",cause="archiving_slow",exported_service=""},
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "member", "$1", "who", "(.+)"
+              )
             )
           )
           and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
@@ -1357,8 +1465,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. An exporter that
-      # monitors only standbys cannot judge writes. That is expected as long as a standby responds.
+      # Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. A route that has
+      # never admitted the exporter is a ticket. An exporter that monitors only standbys cannot judge writes. That is
+      # expected as long as a standby responds.
       - record: postgres:without_verdict
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
@@ -1378,6 +1487,16 @@ groups:
               "scope", "$1", "pg_cluster", "(.+)"
             ),
             "service", "postgres", "", ""
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            label_replace(
+              ha_cause_info{cause="route_unverified",who=~"write.+",exported_service=""},
+              "service", "postgres_rw", "", ""
+            )
+            or label_replace(
+              ha_cause_info{cause="route_unverified",who=~"read.+",exported_service=""},
+              "service", "postgres_ro", "", ""
+            )
           )
 
       # The states of the members that do not respond.
@@ -1412,8 +1531,7 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            The exporter runs, but it cannot reach the members, gets no response, or is rejected at login (denied: usually
-            its password has changed). The database may be healthy. The exporter's status page shows the reason.
+            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -1596,6 +1714,7 @@ groups:
             or postgres_ha_slot_retained_bytes{exported_slot!=""}
             or postgres_ha_incidents_total{exported_kind!=""}
             or postgres_ha_pgbouncer_up{exported_pgbouncer!=""}
+            or postgres_ha_sequence_used_ratio{exported_sequence!=""}
             or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
           )
         for: 1m
@@ -1708,19 +1827,16 @@ groups:
           )
 
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
-      # postgres:event_window_seconds = 3600, postgres:repeated_crashes = 3.
+      # postgres:event_window_seconds = 3600.
       - alert: PostgresFailover
         expr: >-
           (
-            (
-              time()
-              - topk by (namespace, env, environment, team, service, scope) (
-                1,
-                max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
-              )
-            ) < 3600
-          )
-          or postgres:crashes:increase1h >= 3
+            time()
+            - topk by (namespace, env, environment, team, service, scope) (
+              1,
+              max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
+            )
+          ) < 3600
         keep_firing_for: 2m
         labels:
           severity: warning
@@ -1730,14 +1846,11 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: {{ if ne $labels.kind "in_place_recovery" }}{{ $labels.to }} took over from {{ $labels.from
-            }} ({{ $labels.kind }}) at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format
-            "15:04" }} UTC{{ else }}the leader crashed {{ $value }} times within an hour{{ end }}
+            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
+            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC
           description: >-
-            {{ if eq $labels.kind "in_place_recovery" }}Each crash ended all sessions and their open transactions.
-            PostgreSQL's log names the process that died.{{ else }}The old leader failed, and Patroni promoted another
-            member. Writes succeed again. Find out why the old leader failed, whether anything was lost, and whether it
-            follows the new one.{{ end }}
+            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
+            the new one.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
           dashboard_url: >-
@@ -1745,6 +1858,30 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: postgres:repeated_crashes = 3.
+      - alert: PostgresLeaderCrashing
+        expr: postgres:crashes:increase1h >= 3
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: "{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour"
+          description: >-
+            Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:last_outage_low_seconds
@@ -1891,9 +2028,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # The proven loss of the last change of leader, or of a discarded history. The next change replaces it in the
       # exporter's series. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:lost_bytes:low
@@ -2216,7 +2350,9 @@ groups:
             )
             and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_writable == 1
             and on (namespace, env, environment, team, pg_cluster) label_replace(
-              ha_cause_info{service="postgres",cause="logins_refused",exported_service=""},
+              ha_cause_info{service="postgres",cause="logins_refused",exported_service=""}
+              unless on (namespace, env, environment, team, scope, who)
+                ha_cause_level_info{cause="logins_refused",alert="PostgresNeedsAttention",exported_service=""},
               "pg_cluster", "$1", "scope", "(.+)"
             )
           )
@@ -2289,12 +2425,6 @@ groups:
           or max by (namespace, env, environment, team, pg_cluster, target_site, member, slot) (
             postgres_ha_slot_retained_bytes > (postgres_ha_slot_retained_bytes + postgres_ha_slot_safe_bytes) * 0.8
           )
-          or (
-            0
-            * (
-              max by (namespace, env, environment, team, pg_cluster, target_site, member, slot) (postgres_ha_slot_lost) == 1
-            )
-          )
         for: 10m
         keep_firing_for: 2m
         labels:
@@ -2304,8 +2434,8 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: slot {{ $labels.slot }} {{ if $value }}holds back {{ $value |
-            humanize1024 }}B of WAL{{ else }}is lost, so its reader cannot continue{{ end }}
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: slot {{ $labels.slot }} holds back {{ $value | humanize1024 }}B of
+            WAL
           description: >-
             The reader of this slot has stopped, or is too slow. pg_wal grows until the disk is full, or until the slot
             reaches its limit and is dropped; its standby must then be rebuilt.
@@ -2416,23 +2546,14 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The limit follows autovacuum_freeze_max_age, because every database reaches that age in normal operation. Thresholds:
-      # postgres:wraparound_margin_ratio = 0.5, postgres:sequence_used_ratio = 0.9.
+      # postgres:wraparound_margin_ratio = 0.5.
       - alert: PostgresWraparoundApproaching
         expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member, kind) (
-              postgres_ha_wraparound_used_ratio
-            )
-            > max by (namespace, env, environment, team, pg_cluster, target_site, member, kind) (
-              postgres_ha_wraparound_vacuum_ratio + (1 - postgres_ha_wraparound_vacuum_ratio) * 0.5
-            )
+          max by (namespace, env, environment, team, pg_cluster, target_site, member, kind) (
+            postgres_ha_wraparound_used_ratio
           )
-          or label_replace(
-            (max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_member_writable) == 1)
-            * on (namespace, env, environment, team, pg_cluster) group_left () (
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_sequence_used_ratio) >= 0.9
-            ),
-            "kind", "sequence", "", ""
+          > max by (namespace, env, environment, team, pg_cluster, target_site, member, kind) (
+            postgres_ha_wraparound_vacuum_ratio + (1 - postgres_ha_wraparound_vacuum_ratio) * 0.5
           )
         for: 5m
         keep_firing_for: 2m
@@ -2444,16 +2565,34 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the {{ $labels.kind }} IDs
-            are used{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'sequence_runs_out',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            are used
           description: >-
-            {{ if eq $labels.kind "sequence" }}Inserts fail at 100%. Change the column to bigint.{{ else }}VACUUM does not
-            freeze old rows fast enough, or cannot. The server stops accepting writes just before 100%. Look for an old
-            transaction or an abandoned replication slot, then vacuum the oldest tables.{{ end }}
+            VACUUM does not freeze old rows fast enough, or cannot. The server stops accepting writes just before 100%. Look
+            for an old transaction or an abandoned replication slot, then vacuum the oldest tables.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresWraparoundApproaching.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: postgres:sequence_used_ratio = 0.9.
+      - alert: PostgresSequenceRunningOut
+        expr: max by (namespace, env, environment, team, pg_cluster, sequence) (postgres_ha_sequence_used_ratio) >= 0.9
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: sequence {{ $labels.sequence }} has used {{ $value | humanizePercentage }} of its
+            values
+          description: Inserts fail at 100%. Change the column and its sequence to bigint.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSequenceRunningOut.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -2546,14 +2685,6 @@ groups:
               ),
               "collector", "pgbouncer", "", ""
             )
-            or label_replace(
-              label_join(
-                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_application_up) == 0
-                unless on (namespace, env, environment, team, pg_cluster) postgres_ha_clients_blocked_seconds > 0,
-                "target", "", "pg_cluster"
-              ),
-              "collector", "application", "", ""
-            )
           )
         for: 5m
         keep_firing_for: 2m
@@ -2564,12 +2695,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.target }}: {{ $labels.collector }} {{ if match "application|pgbouncer" $labels.collector }}cannot be
-            checked by{{ else }}does not respond to{{ end }} any exporter
+            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be checked by{{
+            else }}does not respond to{{ end }} any exporter
           description: >-
-            {{ if match "application|pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its
-            data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A
-            Patroni that is down also cannot fail over.{{ end }}
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its data are
+            missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A Patroni that
+            is down also cannot fail over.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTargetSilent.md{{ end }}
           dashboard_url: >-
@@ -2679,30 +2810,14 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # postgres_ha_canary_up is absent if new connections fail in a way that may affect only the exporter.
       - alert: PostgresDetailsHidden
         expr: >-
           (
-            (
-              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
-              ) == 1
-            )
-            unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_connections
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+            ) == 1
           )
-          or (
-            0
-            * (
-              (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
-                ) == 1
-              )
-              and on (namespace, env, environment, team, pg_cluster) postgres_ha_canary_interval_seconds
-              unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_canary_up
-              unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_foreign == 1
-            )
-          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_connections
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -2712,14 +2827,14 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot {{ if $value }}read its
-            statistics{{ else }}open a new session{{ end }}{{ range printf "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'denied|limited|broken|new_sessions_unknown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ range
+            printf "group by (is)
+            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'details_hidden|own_way_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
-            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The exporter's role lacks
-            pg_monitor, its queries take too long, or its new connections fail. The status page shows the error.
+            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
+            error.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDetailsHidden.md{{ end }}
           dashboard_url: >-

@@ -27,6 +27,13 @@ def member_causes(only: str) -> str:
     $labels.pg_cluster $labels.member | query }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
 
 
+def members_with(cause: str) -> str:
+    """The members for which an exporter reports a cause with these matchers."""
+    return f"""label_replace(label_replace(
+              ha_cause_level_info{{service="postgres",{cause}}},
+              "pg_cluster", "$1", "scope", "(.+)"), "member", "$1", "who", "(.+)")"""
+
+
 # The transaction at the head of a lock queue.
 BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q})" $labels.pg_cluster | query }}; {{ if
     .Value }}pid {{ printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction
@@ -317,12 +324,13 @@ RULES: list[Rule] = [
         "postgres:archive_fed",
         why="""
             A standby that has neither streamed nor led for a day is fed from the archive (restore_command). It is
-            always some files behind, and only PostgresRpoAtRisk applies to it.""",
-        expr="""
+            always some files behind, and only PostgresRpoAtRisk applies to it. The exporter knows if it should stream.""",
+        expr=f"""
             max by (pg_cluster, target_site, member) (
               max_over_time(postgres_ha_replication_receiver_streaming[1d])) == 0
             unless on (pg_cluster, target_site, member)
-            max_over_time(postgres_ha_member_writable[1d]) == 1"""),
+            max_over_time(postgres_ha_member_writable[1d]) == 1
+            unless on (pg_cluster, member) {members_with('cause="data_old",level=~"defect|danger"')}"""),
     record(
         "postgres:replication_lag_seconds:fresh",
         why="""
@@ -356,12 +364,14 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0"""),
     alert(
         "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
-        expr="""
+        why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
+        expr=f"""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
             unless on (pg_cluster, target_site, member) postgres:archive_fed
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
+            unless on (pg_cluster, member) {members_with('cause="replay_paused"')}
             unless on (pg_cluster, target_site, member) (
               postgres:replication_lag_seconds:fresh
               - on (pg_cluster, target_site, member) (
@@ -377,7 +387,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     record(
         "postgres:healthy_members:count",
@@ -467,7 +477,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site) postgres:failover_candidates:fresh == 0""",
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
-            missing""" + ON_SITE,
+            missing""" + ON_SITE + cluster_causes("refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old"),
         description="""
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one
             more. Find out which member is missing, and why it does not follow.""",
@@ -546,18 +556,29 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="pg_cluster"),
 
     define("postgres:canary_up:fresh", "max by (pg_cluster, target_site, member) (fresh(postgres_ha_canary_up))"),
+    define("postgres:refusing_standbys", members_with('alert="PostgresSessionsRefused"')),
+    alert(
+        "PostgresSessionsRefused", P1, for_="90s", site=TARGET_SITE,
+        expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
+        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
+        + member_causes("new_sessions|full|failing|starting|refused"),
+        description="""
+            Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all
+            clients after a failover to it.""",
+        dashboard=HEALTH, of="pg_cluster"),
     alert(
         "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
         expr="""
             max by (pg_cluster, target_site, member) (postgres_ha_canary_session_duration_seconds)
             and on (pg_cluster, target_site, member) postgres:canary_up:fresh == 0
-            and on (pg_cluster, target_site, member) postgres:member_up:fresh == 1""",
+            and on (pg_cluster, target_site, member) postgres:member_up:fresh == 1
+            unless on (pg_cluster, member) postgres:refusing_standbys""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value |
             humanizeDuration }}), existing ones are unaffected""" + member_causes("new_sessions|full|failing"),
         description="""
-            The server responds to existing sessions but accepts no new ones: its postmaster hangs, or it has no
-            connection slot left. Patroni and HAProxy do not notice this. Try to open a new session yourself.""",
+            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this.
+            Try to open a new session yourself.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     record(
@@ -582,17 +603,22 @@ RULES: list[Rule] = [
               and on (pg_cluster, target_site)
               max by (pg_cluster, target_site) (
                 changes(postgres_ha_patroni_dcs_last_seen_timestamp_seconds[2m])) > 0
-            )""",
-        summary="""
-            {{ $labels.pg_cluster }}: etcd""" + ON_SITE + """ {{ if printf
-            "postgres_ha_etcd_alarms{pg_cluster=%q,target_site=%q} > 0" $labels.pg_cluster $labels.target_site | query }}has
-            raised an alarm, such as NOSPACE at its quota, and accepts no writes{{ else }}has no quorum{{ end }}"""
+            )
+            unless on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0""",
+        summary="{{ $labels.pg_cluster }}: etcd" + ON_SITE + " has no quorum"
         + cluster_causes("etcd_silent|etcd_stuck|etcd_without_majority"),
         description="""
-            {{ if printf "postgres_ha_etcd_alarms{pg_cluster=%q,target_site=%q} > 0" $labels.pg_cluster $labels.target_site |
-            query }}Compact and defragment etcd, and disarm the alarm.{{ else }}No etcd member can commit: a majority is
-            down, or none responds. Unless failsafe_mode is on, Patroni's leader steps down after about ttl seconds.{{ end }}
-            No member can be promoted until etcd is back.""",
+            No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
+            steps down after about ttl seconds. No member can be promoted until etcd is back.""",
+        dashboard=HEALTH, of="pg_cluster",
+        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE}),
+    alert(
+        "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
+        expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",
+        summary="{{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes" + ON_SITE,
+        description="""
+            No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
+            defragment etcd first.""",
         dashboard=HEALTH, of="pg_cluster",
         covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE}),
 
@@ -645,7 +671,9 @@ RULES: list[Rule] = [
               postgres:connections:ratio
               and on (pg_cluster, target_site, member) postgres_ha_member_writable == 1
               and on (pg_cluster) label_replace(
-                ha_cause_info{service="postgres",cause="logins_refused"}, "pg_cluster", "$1", "scope", "(.+)")
+                ha_cause_info{service="postgres",cause="logins_refused"}
+                unless on (scope, who) ha_cause_level_info{cause="logins_refused",alert="PostgresNeedsAttention"},
+                "pg_cluster", "$1", "scope", "(.+)")
             )""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are
@@ -678,8 +706,9 @@ RULES: list[Rule] = [
         "PostgresArchiverFailing", P1, for_="5m", site=TARGET_SITE,
         why="""
             Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports
-            no failure, so waiting files count as well. If no file was ever archived, they also give the duration.""",
-        expr="""
+            no failure, so waiting files count as well. If no file was ever archived, they also give the duration. A
+            backlog that the archiver is working on is a ticket.""",
+        expr=f"""
             (
               max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds) > 0
               and on (pg_cluster, target_site, member) postgres_ha_archiver_last_failure_timestamp_seconds
@@ -699,6 +728,7 @@ RULES: list[Rule] = [
               )
               or max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds)
                 > scalar(postgres:archiver_patience_seconds)
+              unless on (pg_cluster, member) {members_with('cause="archiving_slow"')}
             )
             and on (pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
             and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1""",
@@ -717,11 +747,10 @@ RULES: list[Rule] = [
             max by (pg_cluster) (postgres_ha_slot_retained_objective_bytes)
             or max by (pg_cluster, target_site, member, slot) (
               postgres_ha_slot_retained_bytes
-              > (postgres_ha_slot_retained_bytes + postgres_ha_slot_safe_bytes) * scalar(postgres:slot_limit_ratio))
-            or 0 * (max by (pg_cluster, target_site, member, slot) (postgres_ha_slot_lost) == 1)""",
+              > (postgres_ha_slot_retained_bytes + postgres_ha_slot_safe_bytes) * scalar(postgres:slot_limit_ratio))""",
         summary="""
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: slot {{ $labels.slot }} {{ if $value }}holds back {{ $value |
-            humanize1024 }}B of WAL{{ else }}is lost, so its reader cannot continue{{ end }}""",
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: slot {{ $labels.slot }} holds back {{ $value |
+            humanize1024 }}B of WAL""",
         description="""
             The reader of this slot has stopped, or is too slow. pg_wal grows until the disk is full, or until the
             slot reaches its limit and is dropped; its standby must then be rebuilt.""",
@@ -781,19 +810,22 @@ RULES: list[Rule] = [
             max by (pg_cluster, target_site, member, kind) (postgres_ha_wraparound_used_ratio)
             > max by (pg_cluster, target_site, member, kind) (
               postgres_ha_wraparound_vacuum_ratio
-              + (1 - postgres_ha_wraparound_vacuum_ratio) * scalar(postgres:wraparound_margin_ratio))
-            or label_replace(
-              (max by (pg_cluster, target_site, member) (postgres_ha_member_writable) == 1)
-              * on (pg_cluster) group_left ()
-              (max by (pg_cluster) (postgres_ha_sequence_used_ratio) >= scalar(postgres:sequence_used_ratio)),
-              "kind", "sequence", "", "")""",
+              + (1 - postgres_ha_wraparound_vacuum_ratio) * scalar(postgres:wraparound_margin_ratio))""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the {{ $labels.kind }}
-            IDs are used""" + cluster_causes("sequence_runs_out"),
+            IDs are used""",
         description="""
-            {{ if eq $labels.kind "sequence" }}Inserts fail at 100%. Change the column to bigint.{{ else }}VACUUM does not
-            freeze old rows fast enough, or cannot. The server stops accepting writes just before 100%. Look for an old
-            transaction or an abandoned replication slot, then vacuum the oldest tables.{{ end }}""",
+            VACUUM does not freeze old rows fast enough, or cannot. The server stops accepting writes just before 100%. Look
+            for an old transaction or an abandoned replication slot, then vacuum the oldest tables.""",
+        dashboard=HEALTH, of="pg_cluster"),
+
+    alert(
+        "PostgresSequenceRunningOut", P2, for_="5m",
+        expr="max by (pg_cluster, sequence) (postgres_ha_sequence_used_ratio) >= scalar(postgres:sequence_used_ratio)",
+        summary="""
+            {{ $labels.pg_cluster }}: sequence {{ $labels.sequence }} has used {{ $value | humanizePercentage }} of its
+            values""",
+        description="Inserts fail at 100%. Change the column and its sequence to bigint.",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -818,11 +850,17 @@ RULES: list[Rule] = [
               "scope", "$1", "pg_cluster", "(.+)"), "service", "postgres", "", "")"""),
     record(
         "postgres:without_verdict",
-        why="Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown.",
+        why="""
+            Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. A route that
+            has never admitted the exporter is a ticket.""",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service=~"postgres.*"})
             unless on (service, scope) postgres:service_up:fresh
-            unless on (service, scope) postgres:leader_elsewhere"""),
+            unless on (service, scope) postgres:leader_elsewhere
+            unless on (service, scope) (
+              label_replace(ha_cause_info{cause="route_unverified",who=~"write.+"}, "service", "postgres_rw", "", "")
+              or label_replace(ha_cause_info{cause="route_unverified",who=~"read.+"}, "service", "postgres_ro", "", "")
+            )"""),
     record(
         "postgres:unseen_members:count",
         why="The states of the members that do not respond.",
@@ -839,8 +877,7 @@ RULES: list[Rule] = [
             "postgres:unseen_members:count{pg_cluster=%q}" $labels.scope | query | sortByLabel "state" }}; {{ .Value }}
             {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}""" + CAUSES,
         description="""
-            The exporter runs, but it cannot reach the members, gets no response, or is rejected at login (denied:
-            usually its password has changed). The database may be healthy. The exporter's status page shows the reason.""",
+            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.""",
         dashboard=OVERVIEW, of="scope"),
 
     alert(
@@ -874,16 +911,12 @@ RULES: list[Rule] = [
             or group by (collector, target) (
               label_replace(label_join(max by (pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0,
                 "target", "/", "pg_cluster", "pgbouncer"), "collector", "pgbouncer", "", "")
-              or label_replace(label_join(
-                max by (pg_cluster) (postgres_ha_application_up) == 0
-                unless on (pg_cluster) postgres_ha_clients_blocked_seconds > 0,
-                "target", "", "pg_cluster"), "collector", "application", "", "")
             )""",
         summary="""
-            {{ $labels.target }}: {{ $labels.collector }} {{ if match "application|pgbouncer" $labels.collector }}cannot be
+            {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be
             checked by{{ else }}does not respond to{{ end }} any exporter""",
         description="""
-            {{ if match "application|pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its
             data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A
             Patroni that is down also cannot fail over.{{ end }}""",
         dashboard=HEALTH),
@@ -901,7 +934,7 @@ RULES: list[Rule] = [
         "state": "postgres_ha_member_state", "endpoint": "postgres_ha_etcd_up", "role": "postgres_ha_patroni_role",
         "application": "postgres_ha_application_connections", "slot": "postgres_ha_slot_retained_bytes",
         "kind": "postgres_ha_incidents_total", "pgbouncer": "postgres_ha_pgbouncer_up",
-        "failed_machine": "ha_failed_machine_info"}),
+        "sequence": "postgres_ha_sequence_used_ratio", "failed_machine": "ha_failed_machine_info"}),
 
     name_conflict(
         nothing_shared("postgres_ha_member_info", "pg_cluster", "system_identifier",
@@ -911,22 +944,14 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresDetailsHidden", P2, for_="5m", site=TARGET_SITE,
-        why="postgres_ha_canary_up is absent if new connections fail in a way that may affect only the exporter.",
         expr="""
             postgres:member_up:fresh == 1
-            unless on (pg_cluster, target_site, member) postgres_ha_connections
-            or 0 * (
-              postgres:member_up:fresh == 1
-              and on (pg_cluster) postgres_ha_canary_interval_seconds
-              unless on (pg_cluster, target_site, member) postgres_ha_canary_up
-              unless on (pg_cluster, target_site, member) postgres_ha_member_foreign == 1
-            )""",
-        summary="""
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot {{ if $value }}read its
-            statistics{{ else }}open a new session{{ end }}""" + member_causes("denied|limited|broken|new_sessions_unknown"),
+            unless on (pg_cluster, target_site, member) postgres_ha_connections""",
+        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
+        + member_causes("details_hidden|own_way_fails"),
         description="""
-            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The exporter's role lacks
-            pg_monitor, its queries take too long, or its new connections fail. The status page shows the error.""",
+            Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
+            error.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -971,15 +996,17 @@ RULES: list[Rule] = [
         expr="""
             time() - topk by (service, scope) (1,
               max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h]))
-            < scalar(postgres:event_window_seconds)
-            or postgres:crashes:increase1h >= scalar(postgres:repeated_crashes)""",
-        summary="""
-            {{ $labels.scope }}: {{ if ne $labels.kind "in_place_recovery" }}{{ $labels.to }} took over from {{ $labels.from }}
-            ({{ $labels.kind }}) """ + AT + "{{ else }}the leader crashed {{ $value }} times within an hour{{ end }}",
+            < scalar(postgres:event_window_seconds)""",
+        summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT,
         description="""
-            {{ if eq $labels.kind "in_place_recovery" }}Each crash ended all sessions and their open transactions. PostgreSQL's
-            log names the process that died.{{ else }}The old leader failed, and Patroni promoted another member. Writes succeed
-            again. Find out why the old leader failed, whether anything was lost, and whether it follows the new one.{{ end }}""",
+            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
+            the new one.""",
+        dashboard=FAILOVER, of="scope"),
+    alert(
+        "PostgresLeaderCrashing", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
+        expr="postgres:crashes:increase1h >= scalar(postgres:repeated_crashes)",
+        summary="{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour",
+        description="Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.",
         dashboard=FAILOVER, of="scope"),
 
     define(

@@ -5,7 +5,8 @@
 #include "exporters/postgres-ha/answer.h"
 
 // The catalogue of reasons why a data set is down, degraded, or unable to fail over. The status page, the log,
-// ha_cause_info and the alerts all use its wording. verdict/diagnosis.h decides which entries apply.
+// ha_cause_info and the alerts all use its wording. verdict/diagnosis.h decides which entries apply. An entry that only
+// explains a worse fault takes the level of that fault: see Diagnosis::judged_as.
 
 namespace cause {
 
@@ -53,11 +54,17 @@ extern const Cause kProxySilent, kProxyDisabledLeader, kProxyCheckFails, kProxyF
     kPortSilent, kPortDrops;
 // The variants of kDataOld that name the reason.
 extern const Cause kNotStreaming, kReceivesLate, kReplayBlocked, kReplayPaused, kReplaySlow;
+// Lag that harms no client.
+extern const Cause kReplayPausedSafely, kFedFromArchive;
 // Checks that the exporter cannot make.
-extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverified;
+extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverified, kRouteUnverified, kWritePortRejects,
+    kEtcdUnreachable, kDetailsHidden, kTargetSilent;
 // What the servers report about themselves.
 extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait, kArchivingFails, kSlotRetains,
-    kSlotUnusable, kSequenceRunsOut;
+    kSlotUnusable, kSequenceRunsOut, kArchivingSlow, kManyConnections, kOldTransaction, kWraparoundNear, kClockWrong;
+// What the faults of the standbys mean for the next failure.
+extern const Cause kNoCandidate, kSiteWithoutStandby, kRpoAtRisk, kHistoryDiverged, kStandbyHangs, kStandbyRefuses,
+    kFewMembers, kProxyMismatch;
 
 // Why a poll failed, or null if it succeeded.
 const Cause* Of(Answer answer);

@@ -48,6 +48,12 @@ struct ServerHealth {
   bool lacks_pg_monitor = false;
   std::vector<Slot> slots = {};
   std::vector<LoginBarrier> barriers = {};
+  double connections_ratio = 0;  // Of those that are not reserved.
+  bool has_clients = false;      // Other than the exporter and Patroni.
+  double wraparound_ratio = 0;   // Of the way from the forced VACUUM to wraparound.
+  // By the server's clock.
+  std::optional<double> archived_unix_seconds = {};
+  std::optional<double> oldest_transaction_unix_seconds = {};
 };
 
 // One poll of a PgBouncer's administration console.

@@ -96,7 +96,7 @@ inhibit_rules:
     target_matchers: ['alertname="PostgresClientsBlocked"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="PostgresClientsBlocked"']
-    target_matchers: ['alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit"']
+    target_matchers: ['alertname=~"PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"']
     target_matchers: ['alertname="BackupWalOld"']

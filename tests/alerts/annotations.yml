@@ -261,6 +261,11 @@ PostgresDataLost:
   description: >-
     Commits that were confirmed to clients are missing from the leader's history. The WAL of the member that lost its
     role may still hold them: pause Patroni and copy that WAL before the member is rewound.
+PostgresDcsAlarm:
+  dashboard: sentinel-component-health?var-scope={pg_cluster}
+  description: >-
+    No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
+    defragment etcd first.
 PostgresDcsMemberDown:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -274,8 +279,7 @@ PostgresDcsWithoutQuorum:
 PostgresDetailsHidden:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    Leader, outages and lag are monitored, but some alerts cannot fire for this member. The exporter's role lacks
-    pg_monitor, its queries take too long, or its new connections fail. The status page shows the error.
+    Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the error.
 PostgresExporterDown:
   dashboard: sentinel-ha-overview
   description: >-
@@ -284,8 +288,8 @@ PostgresExporterDown:
 PostgresFailover:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    The old leader failed, and Patroni promoted another member. Writes succeed again. Find out why the old leader
-    failed, whether anything was lost, and whether it follows the new one.
+    The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows the
+    new one.
 PostgresFailoverPaused:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -299,13 +303,17 @@ PostgresHaproxyMismatch:
 PostgresHungPostmaster:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    The server responds to existing sessions but accepts no new ones: its postmaster hangs, or it has no connection slot
-    left. Patroni and HAProxy do not notice this. Try to open a new session yourself.
+    The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
+    open a new session yourself.
 PostgresLagUnknown:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is unknown,
     and so is the data loss of a failover to it.
+PostgresLeaderCrashing:
+  dashboard: sentinel-failover?var-scope={scope}
+  description: >-
+    Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
 PostgresMemberDiverged:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
@@ -332,8 +340,7 @@ PostgresNoLeader:
 PostgresNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
-    The exporter runs, but it cannot reach the members, gets no response, or is rejected at login (denied: usually its
-    password has changed). The database may be healthy. The exporter's status page shows the reason.
+    The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
 PostgresOldTransaction:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -376,6 +383,15 @@ PostgresRtoMissed:
   description: >-
     An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
     follow PostgresNoLeader or the alert on the route. This alert is for reporting.
+PostgresSequenceRunningOut:
+  dashboard: sentinel-component-health?var-scope={pg_cluster}
+  description: >-
+    Inserts fail at 100%. Change the column and its sequence to bigint.
+PostgresSessionsRefused:
+  dashboard: sentinel-component-health?var-scope={pg_cluster}
+  description: >-
+    Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients after
+    a failover to it.
 PostgresSiteNotMonitored:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-

@@ -58,8 +58,8 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PostgresFailover",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
-  - name: "PostgresFailover: the third crash within an hour, for two observers once, also during a failed
-      scrape (a); b two crashes, c clean restarts, d old crashes are quiet; resolves"
+  - name: "PostgresLeaderCrashing: the third crash within an hour, for two observers once, also during a failed
+      scrape (a); b two crashes (boundary), c missing crashes, d old crashes are quiet; resolves"
     interval: 1m
     input_series:
       - series: 'postgres_ha_incidents_total{pg_cluster="a",kind="in_place_recovery",instance="x"}'
@@ -83,20 +83,18 @@ tests:
       - series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="d",kind="in_place_recovery",instance="x"}'
         values: -9000 50x80
     alert_rule_test:
-      - {eval_time: 2m, alertname: PostgresFailover}
+      - {eval_time: 2m, alertname: PostgresLeaderCrashing}
       - eval_time: 4m
-        alertname: PostgresFailover
+        alertname: PostgresLeaderCrashing
         exp_alerts:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, kind: in_place_recovery, site: all,
                          severity: warning, priority: P2, component: postgres}
             exp_annotations:
               summary: "a: the leader crashed 3 times within an hour"
-              description: >-
-                Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
-      - {eval_time: 70m, alertname: PostgresFailover}
+      - {eval_time: 70m, alertname: PostgresLeaderCrashing}
     promql_expr_test:
       - eval_time: 10m
-        expr: 'count by (scope) (ALERTS{alertname="PostgresFailover",alertstate="firing"})'
+        expr: 'count by (scope) (ALERTS{alertname="PostgresLeaderCrashing",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
   - name: "PostgresRtoMissed: a closed outage, for an hour; b boundary, c another of two observers saw

@@ -241,6 +241,9 @@
 - {rule: PostgresOldTransaction, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresWraparoundApproaching, name: boundary, old: "> max by", new: ">= max by"}
 - {rule: PostgresWraparoundApproaching, name: no for, old: "for: 5m", new: "for: 0s"}
+- {rule: PostgresSequenceRunningOut, name: boundary, old: ">= scalar", new: "> scalar"}
+- {rule: PostgresDcsAlarm, name: boundary, old: "> 0", new: ">= 0"}
+- {rule: PostgresSessionsRefused, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: PostgresPendingRestart, name: no for, old: "for: 15m", new: "for: 0s"}
 
 # ---- Blindness
@@ -298,8 +301,8 @@
 - {rule: "postgres:last_failover_timestamp_seconds", alert: PostgresFailover, name: the oldest that is known,
    old: topk by, new: bottomk by}
 - {rule: PostgresFailover, name: boundary, old: "< scalar", new: "<= scalar"}
-- {rule: PostgresFailover, name: one crash more, old: ">= scalar", new: "> scalar"}
-- {rule: "postgres:crashes:increase1h", alert: PostgresFailover, name: old crashes count,
+- {rule: PostgresLeaderCrashing, name: one crash more, old: ">= scalar", new: "> scalar"}
+- {rule: "postgres:crashes:increase1h", alert: PostgresLeaderCrashing, name: old crashes count,
    old: "- min_over_time", new: "- 0 * min_over_time"}
 - {rule: PostgresRtoMissed, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresRtoMissed, name: a number instead of the metric,

@@ -41,43 +41,11 @@ tests:
     alert_rule_test:
       - {eval_time: 4m, alertname: PostgresClientsBlocked}
 
-  - name: "PostgresDetailsHidden: no exporter can open a new session on m; n has one that can"
-    interval: 15s
-    input_series:
-      - series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}'
-        values: 1x80
-      - series: 'postgres_ha_connections{pg_cluster="a",target_site="s",member="m"}'
-        values: 1x80
-      - series: 'postgres_ha_canary_interval_seconds{pg_cluster="a"}'
-        values: 15x80
-      - series: 'ha_cause_info{service="postgres",scope="a",who="m",cause="denied",is="rejects the login"}'
-        values: 1x80
-      - series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="n"}'
-        values: 1x80
-      - series: 'postgres_ha_connections{pg_cluster="a",target_site="s",member="n"}'
-        values: 1x80
-      - series: 'postgres_ha_canary_up{pg_cluster="a",target_site="s",member="n"}'
-        values: 1x80
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: PostgresDetailsHidden
-        exp_alerts:
-          - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: warning, priority: P2, component: postgres}
-            exp_annotations:
-              summary: >-
-                a/m: responds, but the exporter cannot open a new session; rejects the login
-
-  - name: "PostgresTargetSilent: a PgBouncer and the application of a cannot be checked; b pages instead"
+  - name: "PostgresTargetSilent: a PgBouncer cannot be checked"
     interval: 15s
     input_series:
       - series: 'postgres_ha_pgbouncer_up{pg_cluster="a",pgbouncer="m:6432"}'
         values: 0x80
-      - series: 'postgres_ha_application_up{pg_cluster="a"}'
-        values: 0x80
-      - series: 'postgres_ha_application_up{pg_cluster="b"}'
-        values: 0x80
-      - series: 'postgres_ha_clients_blocked_seconds{pg_cluster="b"}'
-        values: 90x80
     alert_rule_test:
       - eval_time: 6m
         alertname: PostgresTargetSilent
@@ -86,10 +54,6 @@ tests:
             exp_annotations:
               summary: >-
                 a/m:6432: pgbouncer cannot be checked by any exporter
-          - exp_labels: {collector: application, target: a, site: all, severity: warning, priority: P2, component: postgres}
-            exp_annotations:
-              summary: >-
-                a: application cannot be checked by any exporter
 
   - name: "PostgresOldTransaction: a young transaction keeps a session waiting"
     interval: 15s
@@ -130,25 +94,6 @@ tests:
               summary: >-
                 a/m: 10% of the connections are in use; role shop: is at its limit
 
-  - name: "PostgresWraparoundApproaching: a sequence"
-    interval: 15s
-    input_series:
-      - series: 'postgres_ha_member_writable{pg_cluster="a",target_site="s",member="m"}'
-        values: 1x80
-      - series: 'postgres_ha_sequence_used_ratio{pg_cluster="a",sequence="ids"}'
-        values: 0.9x80
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: PostgresWraparoundApproaching
-        exp_alerts:
-          - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: warning, priority: P2, component: postgres,
-                         kind: sequence}
-            exp_annotations:
-              summary: >-
-                a/m: 90% of the sequence IDs are used
-              description: >-
-                Inserts fail at 100%. Change the column to bigint.
-
   - name: "PostgresSlotRetention: a slot near a limit that is below the objective"
     interval: 1m
     input_series:
@@ -160,22 +105,6 @@ tests:
       - eval_time: 11m
         expr: 'count by (slot) (ALERTS{alertname="PostgresSlotRetention",alertstate="firing"})'
         exp_samples: [{labels: '{slot="near"}', value: 1}]
-
-  - name: "PostgresSlotRetention: a lost slot"
-    interval: 15s
-    input_series:
-      - series: 'postgres_ha_slot_lost{pg_cluster="a",target_site="s",member="m",slot="cdc"}'
-        values: 1x80
-      - series: 'postgres_ha_slot_lost{pg_cluster="a",target_site="s",member="m",slot="good"}'
-        values: 0x80
-    alert_rule_test:
-      - eval_time: 11m
-        alertname: PostgresSlotRetention
-        exp_alerts:
-          - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: warning, priority: P2, component: postgres, slot: cdc}
-            exp_annotations:
-              summary: >-
-                a/m: slot cdc is lost, so its reader cannot continue
 
   - name: "PostgresArchiverFailing: without any success, the oldest waiting file gives the duration"
     interval: 15s
@@ -251,3 +180,138 @@ tests:
             exp_annotations:
               summary: "a: an exporter cannot poll the servers of site s; site s: has none"
       - {eval_time: 9m, alertname: PostgresSiteNotMonitored}
+
+  - name: "PostgresSequenceRunningOut: a fires at the boundary, once for two observers; b is quiet; resolves when missing"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_sequence_used_ratio{pg_cluster="a",sequence="ids",instance="x"}', values: 0.9x40}
+      - {series: 'postgres_ha_sequence_used_ratio{pg_cluster="a",sequence="ids",instance="y"}', values: 0.9x40}
+      - {series: 'postgres_ha_sequence_used_ratio{pg_cluster="b",sequence="ids"}', values: 0.89x40}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PostgresSequenceRunningOut}
+      - eval_time: 6m
+        alertname: PostgresSequenceRunningOut
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, sequence: ids, site: all, severity: warning, priority: P2, component: postgres}
+            exp_annotations:
+              summary: "a: sequence ids has used 90% of its values"
+      - {eval_time: 20m, alertname: PostgresSequenceRunningOut}
+
+  - name: "PostgresDcsAlarm: a fires once for two observers; b without an alarm (boundary) is quiet; resolves when missing"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_etcd_up{pg_cluster="a",target_site="s",endpoint="e",instance="x"}', values: 1x40}
+      - {series: 'postgres_ha_etcd_healthy{pg_cluster="a",target_site="s",endpoint="e",instance="x"}', values: 0x40}
+      - {series: 'postgres_ha_etcd_alarms{pg_cluster="a",target_site="s",endpoint="e",instance="x"}', values: 1x40}
+      - {series: 'postgres_ha_etcd_up{pg_cluster="a",target_site="s",endpoint="e",instance="y"}', values: 1x40}
+      - {series: 'postgres_ha_etcd_healthy{pg_cluster="a",target_site="s",endpoint="e",instance="y"}', values: 0x40}
+      - {series: 'postgres_ha_etcd_alarms{pg_cluster="a",target_site="s",endpoint="e",instance="y"}', values: 1x40}
+      - {series: 'postgres_ha_etcd_up{pg_cluster="b",target_site="s",endpoint="e"}', values: 1x40}
+      - {series: 'postgres_ha_etcd_healthy{pg_cluster="b",target_site="s",endpoint="e"}', values: 0x40}
+      - {series: 'postgres_ha_etcd_alarms{pg_cluster="b",target_site="s",endpoint="e"}', values: 0x40}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PostgresDcsAlarm}
+      - eval_time: 6m
+        alertname: PostgresDcsAlarm
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, target_site: s, site: s, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "a: etcd has raised an alarm and accepts no writes on site s"
+      - {eval_time: 20m, alertname: PostgresDcsAlarm}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresSessionsRefused: a fires once for two observers; b hangs (boundary) and is quiet; resolves when missing"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="full",level="danger",alert="PostgresSessionsRefused"}'
+        values: 1x40
+      - {series: 'postgres_ha_canary_up{pg_cluster="a",target_site="s",member="m",instance="y"}', values: 0x40}
+      - {series: 'postgres_ha_canary_up{pg_cluster="a",target_site="s",member="m"}', values: 0x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_canary_session_duration_seconds{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_canary_up{pg_cluster="b",target_site="s",member="m"}', values: 0x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_canary_session_duration_seconds{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PostgresSessionsRefused}
+      - eval_time: 6m
+        alertname: PostgresSessionsRefused
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "a/m: this standby refuses new sessions"
+      - {eval_time: 20m, alertname: PostgresSessionsRefused}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresReplicationLag: a is paused without harm; b has never streamed, although it should"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="replay_paused",level="defect",alert="PostgresNeedsAttention"}'
+        values: 1x40
+      - series: 'ha_cause_level_info{service="postgres",scope="b",who="m",cause="data_old",level="danger",alert="PostgresReplicationLag"}'
+        values: 1x40
+      - {series: 'postgres_ha_replication_receiver_streaming{pg_cluster="b",target_site="s",member="m"}', values: 0x40}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="a",target_site="s",member="m"}', values: 99x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="a"}', values: 10x40}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="b",target_site="s",member="m"}', values: 99x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="b"}', values: 10x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresArchiverFailing: a works on its backlog, and b hangs"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="archiving_slow",level="defect",alert="PostgresNeedsAttention"}'
+        values: 1x40
+      - {series: 'postgres_ha_archiver_waiting_seconds{pg_cluster="a",target_site="s",member="m"}', values: 400x40}
+      - {series: 'postgres_ha_member_writable{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_archiver_enabled{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_archiver_waiting_seconds{pg_cluster="b",target_site="s",member="m"}', values: 400x40}
+      - {series: 'postgres_ha_member_writable{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_archiver_enabled{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresArchiverFailing",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresNobodyLooking: the write port of a has never admitted the exporter, and that of b has"
+    interval: 15s
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres_rw",scope="a"}', values: 5x40}
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="write port",cause="route_unverified"}', values: 1x40}
+      - {series: 'ha_look_interval_seconds{service="postgres_rw",scope="b"}', values: 5x40}
+      - {series: 'ha_cause_info{service="postgres",scope="b",who="write port",cause="write_port_denied"}', values: 1x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresConnectionsNearLimit: a role of a has an expired password, and one of b is at its limit"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="role r",cause="logins_refused",level="defect",alert="PostgresNeedsAttention"}'
+        values: 1x40
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="role r",cause="logins_refused"}', values: 1x40}
+      - {series: 'postgres_ha_member_writable{pg_cluster="a",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_connections{pg_cluster="a",target_site="s",member="m"}', values: 2x40}
+      - {series: 'postgres_ha_max_connections{pg_cluster="a",target_site="s",member="m"}', values: 100x40}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="a",target_site="s",member="m"}', values: 3x40}
+      - {series: 'ha_cause_info{service="postgres",scope="b",who="role r",cause="logins_refused"}', values: 1x40}
+      - {series: 'postgres_ha_member_writable{pg_cluster="b",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_connections{pg_cluster="b",target_site="s",member="m"}', values: 2x40}
+      - {series: 'postgres_ha_max_connections{pg_cluster="b",target_site="s",member="m"}', values: 100x40}
+      - {series: 'postgres_ha_reserved_connections{pg_cluster="b",target_site="s",member="m"}', values: 3x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresConnectionsNearLimit",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]

@@ -36,6 +36,7 @@ explained:
   pihole_host_*: A busy or hot host matters once the probes are slow. node_exporter covers the host itself.
   pihole_update_available: An update is maintenance, and no incident.
 
+  postgres_ha_application_up: A failure is a cause of PostgresClientsBlocked, or of PostgresNeedsAttention if it has never worked.
   postgres_ha_application_check_duration_seconds: A check that exceeds its timeout counts towards PostgresClientsBlocked.
   postgres_ha_{lock_queue_sessions,pgbouncer_waiting_clients,pgbouncer_longest_wait_seconds}: >-
     The verdict adds up the time without progress, which PostgresClientsBlocked reads.
@@ -54,12 +55,13 @@ explained:
     Patroni's status may be stale, so SQL decides on outages and split brain. A member that it does not report as running is no
     failover candidate, and forecasts are unknown while it does not name the leader.
   postgres_ha_{prospective_loss_bytes,site_prospective_loss_seconds}: PostgresRpoAtRisk reads each member's loss in seconds.
-  postgres_ha_replay_paused: The lag that follows raises PostgresReplicationLag, with the pause as its cause.
+  postgres_ha_replay_paused: The lag that follows is a cause of PostgresReplicationLag or PostgresNeedsAttention.
   postgres_ha_replication_{lag_bytes,sender_lag_bytes,reply_timestamp_seconds,receiver_last_message_timestamp_seconds}: >-
     PostgresReplicationLag reads the lag in seconds.
   postgres_ha_replication_sync_state: Commits that lack a synchronous standby are an outage. PostgresRpoAtRisk covers the others.
   postgres_ha_route_{ok,session_duration_seconds}: ha_service_up of the routes follows from the same polls.
   postgres_ha_slot_active: An idle slot does harm by the WAL that it holds back, which PostgresSlotRetention reads.
+  postgres_ha_slot_lost: It is a cause of PostgresNeedsAttention.
   postgres_ha_writes_refused: The verdict makes it an outage with this cause.
 
   redis_sentinel_canary_{errors_total,duration_seconds}: RedisCanaryFailing reads for how long the same writes have failed.

@@ -121,7 +121,7 @@ add(
     setup("patroni-without-patroni", "SICK: PostgreSQL of the standby works, and its Patroni is dead", watched(),
           do("patroni", "kill", "pg2", "patroni"), alerts="PostgresNoFailoverCandidate"),
     setup("patroni-etcd-full", "SICK: the database of etcd is full, so nobody could take over",
-          watched(here=ROUTES + ETCD + "}"), fill_etcd, alerts="PostgresDcsWithoutQuorum"),
+          watched(here=ROUTES + ETCD + "}"), fill_etcd, alerts="PostgresDcsAlarm"),
     setup("patroni-no-etcd", "SICK: etcd is gone, and Patroni gives up the lead", watched(here=ROUTES + ETCD + "}"),
           kill("etcd", "1", "2", "3"), 0, "PostgresNoLeader"),
     setup("patroni-no-members", "SICK: leader and standby are killed", watched(),

@@ -168,7 +168,7 @@ def pg_incident_role_limit(scene: Scene) -> None:
     server.sql("alter role app connection limit 3")
 
 
-@setup(warns="PostgresDetailsHidden", cause="denied", says="rejects the exporter's login", up=1)
+@setup(warns="PostgresNeedsAttention", cause="denied", says="rejects the exporter's login", up=1)
 def pg_incident_exporter_locked_out(scene: Scene) -> None:
     """The exporter's role is removed from pg_hba.conf, and its old session survives."""
     server = single(scene)
@@ -198,7 +198,7 @@ def pg_incident_password_expires(scene: Scene) -> None:
     server.sql("alter role app valid until 'yesterday'")
 
 
-@setup(pages=BLOCKED, warns="PostgresWraparoundApproaching", says="a sequence has no value left", served=False, seconds=150)
+@setup(pages=BLOCKED, warns="PostgresSequenceRunningOut", says="a sequence has no value left", served=False, seconds=150)
 def pg_incident_sequence_exhausted(scene: Scene) -> None:
     """An integer key reaches 2^31, although its sequence is a bigint."""
     single(scene, application=APPLICATION).sql(
@@ -229,7 +229,7 @@ def pg_incident_pooler_behind_proxy_dies(scene: Scene) -> None:
     member.kill("pgbouncer")
 
 
-@setup(pages="PostgresDcsWithoutQuorum", cause="etcd_stuck", says="NOSPACE", up=1)
+@setup(pages="PostgresDcsAlarm", cause="etcd_stuck", says="NOSPACE", up=1)
 def pg_incident_etcd_full(scene: Scene) -> None:
     """etcd reaches its quota."""
     store = scene.machine("store")
@@ -321,7 +321,7 @@ def pg_incident_certificate_of_other_authority(scene: Scene) -> None:
     server.sql("select pg_reload_conf()")
 
 
-@setup(warns="PostgresDetailsHidden", cause="denied", up=1, seconds=100)
+@setup(warns="PostgresNeedsAttention", cause="denied", up=1, seconds=100)
 def pg_healthy_new_authority(scene: Scene) -> None:
     """The clients have been given the server's new CA, and the exporter has not."""
     server, _ = verified(scene)

@@ -109,7 +109,7 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   // A shortage of the exporter's descriptors or memory says nothing about the application.
   const bool is_local = MetBy(connection_->answer()) == PollOutcome::kLocalError;
   has_worked_ = has_worked_ || status_.ok();
-  look.has_worked = has_worked_ && !is_local;
+  look.has_worked = !is_local && board_->With([](const DataSet& set) { return set.ApplicationHasWorked(); });
   look.error = ServerWords(std::string(status_.message()));
   look.sequence = sequence_;
   board_->Post({{"application", begin, Clock::now()}, {}, std::move(look)});

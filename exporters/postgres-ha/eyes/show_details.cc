@@ -159,6 +159,8 @@ constexpr Statement kWraparound = {
     " max(mxid_age(datminmxid)), current_setting('autovacuum_multixact_freeze_max_age')"
     " from pg_database where datconnlimit <> -2"};
 
+constexpr double kUsableIds = 0x1p31;
+
 using Field = std::optional<std::string>;
 
 void AddIf(const Metric<0>& metric, const Field& field, Samples& out) {
@@ -197,7 +199,6 @@ void ShowSlots(const Rows& rows, Samples& out) {
 
 void ShowWraparound(const Row& row, Samples& out) {
   auto add = [&](const Metric<1>& metric, std::string_view kind, const Field& ids) {
-    constexpr double kUsableIds = 0x1p31;
     if (auto count = ToNumber(ids)) out.Add(metric, {kind}, *count / kUsableIds);
   };
   add(kWraparoundUsed, "transaction", row[0]);
@@ -260,15 +261,35 @@ ServerHealth ReadHealth(const std::vector<absl::StatusOr<Rows>>& answers, bool s
   };
   ServerHealth health;
   bool archives = false;
+  double sessions = 0;
+  auto add_transaction = [&oldest = health.oldest_transaction_unix_seconds](const Field& start) {
+    if (auto seconds = ToNumber(start)) oldest = std::min(*seconds, oldest.value_or(*seconds));
+  };
+  for (auto& group : rows(1, 4)) {
+    sessions += ToNumber(group[2]).value_or(0);
+    health.has_clients |= group[1] != "sentinel_exporter" && !group[1].value_or("").starts_with("Patroni");
+    add_transaction(group[3]);
+  }
+  for (auto& ages : standby ? std::vector<Row>() : rows(6, 4))
+    for (std::size_t column : {0, 2}) {
+      const double age = ToNumber(ages[column]).value_or(0), forced = ToNumber(ages[column + 1]).value_or(0);
+      health.wraparound_ratio = std::max(health.wraparound_ratio, (age - forced) / (kUsableIds - forced));
+    }
   for (auto& settings : rows(0, 13)) {
     archives = !standby && settings[8] == "t";
     health.lacks_pg_monitor = settings[10] == "f";
     health.replay_paused = settings[9] == "t";
+    const double available = ToNumber(settings[0]).value_or(0) - ToNumber(settings[1]).value_or(0);
+    if (available > 0 && !health.lacks_pg_monitor) health.connections_ratio = sessions / available;
+    add_transaction(settings[11]);
   }
   for (auto& slot : rows(4, 6))
     health.slots.push_back({slot[0].value_or(""), ToNumber(slot[2]).value_or(0), slot[4] == "t", ToNumber(slot[3])});
   if (!archives) return health;
-  for (auto& archiver : rows(2, 4)) health.archiving_fails = ToNumber(archiver[3]) > ToNumber(archiver[2]);
+  for (auto& archiver : rows(2, 4)) {
+    health.archived_unix_seconds = ToNumber(archiver[2]);
+    health.archiving_fails = ToNumber(archiver[3]) > health.archived_unix_seconds;
+  }
   for (auto& waiting : rows(5, 2)) health.archive_wait_seconds = ToNumber(waiting[1]).value_or(0);
   return health;
 }

@@ -34,27 +34,28 @@ std::string DetailText(const Diagnosis& found, const Now& now) {
 
 std::vector<Explanation> Explain(const std::vector<Diagnosis>& causes, const Now& now) {
   struct SameCause {
-    const Cause* cause;
+    const Diagnosis* first;
     std::string detail;
     std::vector<std::string> names;
   };
   std::vector<SameCause> groups;
   for (auto& found : causes) {
     const std::string detail = DetailText(found, now);
-    auto same = std::find_if(groups.begin(), groups.end(),
-                             [&](auto& group) { return group.cause == found.cause && group.detail == detail; });
-    if (same == groups.end()) same = groups.insert(groups.end(), {found.cause, detail, {}});
+    auto same = std::find_if(groups.begin(), groups.end(), [&](auto& group) {
+      return group.first->cause == found.cause && group.first->judged_as == found.judged_as && group.detail == detail;
+    });
+    if (same == groups.end()) same = groups.insert(groups.end(), {&found, detail, {}});
     if (!found.who.empty()) same->names.push_back(found.who);
   }
   std::vector<Explanation> merged;
-  for (auto& group : groups) merged.push_back({{group.cause, Joined(group.names)}, group.detail});
+  for (auto& group : groups) merged.push_back({group.first->Judged(), Joined(group.names), group.detail});
   return merged;
 }
 
 std::string InWords(const std::vector<Explanation>& causes) {
   std::vector<std::string> parts;
   for (auto& c : causes)
-    parts.push_back((c.who.empty() ? "" : c.who + ": ") + std::string(c.cause->is) +
+    parts.push_back((c.who.empty() ? "" : c.who + ": ") + std::string(c.cause.is) +
                     (c.detail.empty() ? "" : " (" + c.detail + ")"));
   return Join(parts, "; ");
 }

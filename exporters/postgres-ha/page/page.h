@@ -20,7 +20,9 @@ std::vector<Story> EventsOf(const ClusterSnapshot& cluster);
 std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster);
 
 // A diagnosis in words, for the status page and the log.
-struct Explanation : Found {
+struct Explanation {
+  Cause cause;  // With the level that it has now.
+  std::string who;
   std::string detail;
 };
 

@@ -107,17 +107,21 @@ std::string TitleOf(const ClusterSnapshot& cluster) { return "PostgreSQL cluster
 
 ReportCard CardWithCauses(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes, Tri up,
                           std::string lead, std::string_view runbook) {
-  ReportCard card = CardOf(TitleOf(cluster), up, std::move(lead), {causes.begin(), causes.end()}, runbook);
-  // The card begins with one row for each cause, which lacks the detail.
-  for (std::size_t i = 0; i < causes.size(); ++i) {
-    const std::string why = InWords(std::vector{causes.at(i)}) + ".";
-    card.rows.at(i).second = causes.at(i).who.empty() ? Capitalised(why) : why;
+  // The card shows each cause with its detail.
+  std::vector<Explanation> detailed = causes;
+  std::vector<Found> found;
+  for (auto& each : detailed) {
+    if (!each.detail.empty()) {
+      each.detail = std::string(each.cause.is) + " (" + each.detail + ")";
+      each.cause.is = each.detail;
+    }
+    found.push_back({&each.cause, each.who});
   }
-  return card;
+  return CardOf(TitleOf(cluster), up, std::move(lead), found, runbook);
 }
 
 ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes) {
-  if (cluster.leads_elsewhere)
+  if (cluster.FollowsLeaderElsewhere())
     return {Grade::kGood,
             TitleOf(cluster) + " follows a leader elsewhere",
             "That leader is not in the configuration, so nothing is known about writes.",
@@ -141,9 +145,9 @@ ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Explanation>
                          : holder + " is the leader and accepts writes.";
   // The configuration check prints only this sentence of a cluster that is up.
   for (auto& c : causes)
-    if (c.cause == &cause::kForeign) lead += " Not part of this cluster: " + c.who + ".";
+    if (c.cause.name == cause::kForeign.name) lead += " Not part of this cluster: " + c.who + ".";
   ReportCard card = CardWithCauses(cluster, causes, true, lead, "PostgresStandbyMissing");
-  if (!causes.empty() && causes.at(0).cause == &cause::kWritePortFails)
+  if (!causes.empty() && causes.at(0).cause.name == cause::kWritePortFails.name)
     card.title = TitleOf(cluster) + " is up, but clients do not reach the leader";
   else if (!cluster.clients.blockages.empty())
     card.title = TitleOf(cluster) + " is up, but clients wait or fail";

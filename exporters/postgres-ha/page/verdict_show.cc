@@ -112,9 +112,10 @@ void ShowMetrics(const ClusterSnapshot& cluster, Samples& out) {
     ShowMember(options.name, member, now, out);
   }
   cluster.postgres.Show(now, holders, out);
-  std::vector<Found> found;
-  for (auto& c : CausesOf(cluster)) found.push_back({c.cause, c.who});
-  ShowCauses("postgres", options.name, found, out);
+  for (auto& found : CausesOf(cluster)) {
+    const Cause judged = found.Judged();
+    ShowCauses("postgres", options.name, {{&judged, found.who}}, out);
+  }
   if (cluster.postgres.Known(now)) out.Add(kWritableMembers, {options.name}, writable);
   kDataSet.Add(out, {options.name}, cluster);
   ShowLag(cluster, out);

@@ -1,5 +1,6 @@
 // Lists what is wrong while the leader accepts writes, beginning with what affects clients.
 #include <algorithm>
+#include <cmath>
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
@@ -12,6 +13,7 @@ constexpr double kLongLockWaitSeconds = 60;
 constexpr double kArchivePatienceSeconds = 300;
 constexpr double kSlotLimitRatio = 0.8;
 constexpr double kSequenceWarningRatio = 0.9;
+constexpr double kWraparoundWarningRatio = 0.5;
 
 // What HAProxy reports about the leader explains most failures of the write port.
 Causes OfWriteProxy(const ClusterSnapshot& cluster, const RoutesStatus::Session& port) {
@@ -77,15 +79,29 @@ Causes OfWritePort(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+// A write port that has never admitted the exporter more likely lacks its role or database than fails its clients.
+Causes OfRejectingPort(const ClusterSnapshot& cluster, RouteKind kind) {
+  for (auto& session : cluster.routes.sessions) {
+    if (session.kind != kind || !session.fresh || session.state != RouteState::kDenied) continue;
+    if (kind == RouteKind::kReadOnly) return {{&cause::kRouteUnverified, "read port", session.error}};
+    return {{cluster.write_port_has_worked ? &cause::kWritePortRejects : &cause::kRouteUnverified, "write port",
+             session.error}};
+  }
+  return {};
+}
+
 Causes OfPort(const ClusterSnapshot& cluster, RouteKind kind) {
   const auto service = cluster.routes.services.find(kind);
   if (service == cluster.routes.services.end()) return {};
   const Headline port = service->second.Summary(cluster.now);
-  if (port.up != false) return {};
+  if (!port.up) return OfRejectingPort(cluster, kind);
+  if (*port.up) return {};
   const Diagnosis::Since since{port.down_unix_seconds};
   if (kind == RouteKind::kReadOnly) return {{&cause::kReadPortFails, "read port", since}};
   Causes causes = {{&cause::kWritePortFails, "write port", since}};
   Append(causes, OfWritePort(cluster));
+  if (causes.back().cause == &cause::kPortLeadsAstray)
+    for (auto& found : causes) found.judged_as = &cause::kPortLeadsAstray;
   return causes;
 }
 
@@ -96,20 +112,28 @@ Causes OfBlockedClients(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
-  const Activity* activity = m.activity.At(cluster.now.at);
-  const ServerHealth* health = m.health.At(cluster.now.at);
-  if (!m.responds || activity == nullptr || m.sql->archive_fed) return cause::kDataOld;
-  if (health != nullptr && health->replay_paused) return cause::kReplayPaused;
-  if (activity->replay_conflict) return cause::kReplayBlocked;
-  const bool lacks_wal = m.lag.loss_seconds > cluster.options.objectives.replication_lag_seconds;
-  if (!lacks_wal) return cause::kReplaySlow;
-  return activity->has_receiver ? cause::kReceivesLate : cause::kNotStreaming;
-}
-
 const Cause& CauseOfBarrier(LoginBarrier::Reason reason) {
   if (reason == LoginBarrier::Reason::kDisabled) return cause::kLoginsDisabled;
   return reason == LoginBarrier::Reason::kPasswordExpired ? cause::kPasswordExpired : cause::kLoginLimit;
+}
+
+Causes OfExceededLimits(const ClusterSnapshot& cluster, const MemberSnapshot& m, const ServerHealth& health) {
+  const Objectives& objectives = cluster.options.objectives;
+  const double clock_offset = m.sql->clock_offset_seconds.value_or(0);
+  const double server_now = cluster.now.unix_seconds + clock_offset;
+  Causes causes;
+  if (m.id == cluster.last_leader &&
+      (health.archiving_fails || health.archive_wait_seconds > kArchivePatienceSeconds)) {
+    const bool progresses =
+        !health.archiving_fails && health.archived_unix_seconds > server_now - kArchivePatienceSeconds;
+    causes.push_back({progresses ? &cause::kArchivingSlow : &cause::kArchivingFails, m.label});
+  }
+  if (health.connections_ratio > objectives.connections_ratio) causes.push_back({&cause::kManyConnections, m.label});
+  if (server_now - health.oldest_transaction_unix_seconds.value_or(server_now) > objectives.transaction_seconds)
+    causes.push_back({&cause::kOldTransaction, m.label});
+  if (health.wraparound_ratio > kWraparoundWarningRatio) causes.push_back({&cause::kWraparoundNear, m.label});
+  if (std::abs(clock_offset) > objectives.clock_offset_seconds) causes.push_back({&cause::kClockWrong, m.label});
+  return causes;
 }
 
 Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
@@ -122,11 +146,10 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
     causes.push_back({&cause::kLongLockWait, m.label, queue->second});
   const ServerHealth* health = m.health.At(cluster.now.at);
   if (health == nullptr) return causes;
-  if (m.id == cluster.last_leader) {
+  if (health->lacks_pg_monitor) causes.push_back({&cause::kDetailsHidden, m.label});
+  if (m.id == cluster.last_leader)
     for (auto& barrier : health->barriers) causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
-    if (health->archiving_fails || health->archive_wait_seconds > kArchivePatienceSeconds)
-      causes.push_back({&cause::kArchivingFails, m.label});
-  }
+  Append(causes, OfExceededLimits(cluster, m, *health));
   for (auto& slot : health->slots) {
     const bool is_near_limit =
         slot.safe_bytes && slot.retained_bytes > kSlotLimitRatio * (slot.retained_bytes + *slot.safe_bytes);
@@ -143,41 +166,19 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members) {
     if (!m.responds || !m.canary.failure || m.canary.up == false) continue;
     const Answer answer = m.canary.failure->answer;
-    causes.push_back(
-        {IsRefusal(MetBy(answer)) ? cause::Of(answer) : &cause::kNewSessionsUnknown, m.label, m.canary.failure->error});
+    causes.push_back({IsRefusal(MetBy(answer)) ? cause::Of(answer) : &cause::kNewSessionsUnknown, m.label,
+                      m.canary.failure->error, &cause::kNewSessionsUnknown});
   }
+  for (auto& m : cluster.members)
+    if (m.responds && m.patroni.silent_since && cluster.now.at - *m.patroni.silent_since > kPatroniFresh)
+      causes.push_back({&cause::kTargetSilent, "Patroni of " + m.label});
+  for (auto& haproxy : cluster.haproxies)
+    if (!haproxy.responded) causes.push_back({&cause::kTargetSilent, "HAProxy " + haproxy.name});
   for (auto& pooler : cluster.clients.poolers)
     if (pooler.error) causes.push_back({&cause::kPoolerUnreadable, pooler.address, *pooler.error});
   if (auto& application = cluster.clients.application; application) {
     if (CauseOf(*application) == &cause::kApplicationUnverified)
       causes.push_back({&cause::kApplicationUnverified, "", application->error});
-  }
-  return causes;
-}
-
-// Names the standbys that refuse new sessions, and why none can be promoted.
-Causes OfStandbys(const ClusterSnapshot& cluster) {
-  Causes causes;
-  const SiteSnapshot& site = cluster.leading_site();
-  for (auto& m : cluster.members) {
-    if (!m.RespondsAsStandby()) continue;
-    if (m.canary.up == false && m.canary.failure && !IsTimeout(m.canary.failure->answer))
-      causes.push_back({cause::Of(m.canary.failure->answer), m.label});
-    const Cause* why_not = m.prospect && m.patroni.entry && m.id.site == site.name ? m.prospect->why_not : nullptr;
-    if (why_not != nullptr && site.failover_candidates == 0 && cause::ConcernsCandidate(*why_not))
-      causes.push_back({why_not, m.label});
-  }
-  return causes;
-}
-
-Causes OfStores(const ClusterSnapshot& cluster) {
-  Causes causes;
-  for (auto& site : cluster.sites) {
-    if (site.cluster_sites.front() != site.name) continue;  // A shared store is reported once.
-    if (site.store.stuck)
-      causes.push_back({&cause::kEtcdStuck});
-    else
-      for (auto& endpoint : site.store.ill) causes.push_back({&cause::kEtcdMemberUnhealthy, endpoint});
   }
   return causes;
 }
@@ -199,11 +200,7 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
       causes.push_back({&cause::kDirectPathFails, m.label, m.sql->direct_path_error});
   for (auto& m : cluster.members)
     if (m.responds && m.Writable() && m.sql->hides_read_only) causes.push_back({&cause::kReadOnlyHidden, m.label});
-  for (auto& m : cluster.members)
-    if (m.lags && !m.retired)
-      causes.push_back({&CauseOfLag(cluster, m), m.label, Diagnosis::Lag{*m.lag.replay_seconds}});
-  Append(causes, OfStandbys(cluster));
-  Append(causes, OfStores(cluster));
+  Append(causes, OfRedundancy(cluster));
   for (auto& m : cluster.members)
     if (m.responds && m.IsDistinct()) Append(causes, OfServerHealth(cluster, m));
   if (auto& check = cluster.clients.application;

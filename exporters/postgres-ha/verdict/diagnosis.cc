@@ -21,17 +21,10 @@ Causes OfSplitBrain(const ClusterSnapshot& cluster) {
   return reported_leaders;
 }
 
-Causes OfStoreOutage(const EtcdHealth& etcd) {
-  Causes causes;
-  if (!etcd.all.empty() && etcd.silent.size() == etcd.all.size())
-    causes.push_back({&cause::kEtcdSilent});
-  else if (etcd.stuck)
-    causes.push_back({&cause::kEtcdStuck});
-  else if (etcd.quorum == false)
-    causes.push_back({&cause::kEtcdWithoutMajority});
-  else
-    return {};
-  for (auto& endpoint : etcd.silent) causes.push_back({&cause::kEtcdMemberSilent, endpoint});
+// Raises the causes that are less severe than the fault that they explain.
+Causes Explaining(const Cause& fault, Causes causes) {
+  for (auto& found : causes)
+    if (found.cause->level < fault.level) found.judged_as = &fault;
   return causes;
 }
 
@@ -127,6 +120,20 @@ Causes OfOutage(const ClusterSnapshot& cluster) {
 
 }  // namespace
 
+Causes OfStoreOutage(const EtcdHealth& etcd) {
+  Causes causes;
+  if (!etcd.all.empty() && etcd.silent.size() == etcd.all.size())
+    causes.push_back({&cause::kEtcdSilent});
+  else if (etcd.stuck)
+    causes.push_back({&cause::kEtcdStuck});
+  else if (etcd.quorum == false)
+    causes.push_back({&cause::kEtcdWithoutMajority});
+  else
+    return {};
+  for (auto& endpoint : etcd.silent) causes.push_back({&cause::kEtcdMemberSilent, endpoint});
+  return causes;
+}
+
 Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind) {
   Causes causes;
   for (auto* m : cluster.MembersInSiteOrder()) {
@@ -150,7 +157,7 @@ Causes OfUnmonitoredSites(const ClusterSnapshot& cluster) {
 }
 
 std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
-  if (cluster.state.up == false) return OfOutage(cluster);
+  if (cluster.state.up == false) return Explaining(cause::kNoLeader, OfOutage(cluster));
   if (cluster.state.split_brain) return OfSplitBrain(cluster);
   if (cluster.state.up == true) return OfDegradation(cluster);
   Causes causes = OfUnmonitoredSites(cluster);
@@ -160,7 +167,8 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
   }
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
-  return causes;
+  // Each of these leaves the exporter as blind as an ambiguous identity does.
+  return cluster.FollowsLeaderElsewhere() ? causes : Explaining(cause::kAmbiguousIdentity, causes);
 }
 
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member) {

@@ -19,6 +19,9 @@ Causes OfUnmonitoredSites(const ClusterSnapshot& cluster);
 
 // Lists what is wrong while writes work.
 Causes OfDegradation(const ClusterSnapshot& cluster);
+// The part of that list that concerns the standbys and the failover.
+Causes OfRedundancy(const ClusterSnapshot& cluster);
+Causes OfStoreOutage(const EtcdHealth& etcd);
 
 // What a failover to the member would lose now.
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member);

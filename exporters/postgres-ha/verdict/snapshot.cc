@@ -122,6 +122,11 @@ ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& lea
   return cluster;
 }
 
+Cause Diagnosis::Judged() const {
+  const Cause& fault = judged_as != nullptr ? *judged_as : *cause;
+  return {cause->name, cause->is, cause->do_now, cause->runbook, fault.level, fault.alert};
+}
+
 bool SiteSnapshot::SharesClusterWith(const std::string& site) const {
   return std::find(cluster_sites.begin(), cluster_sites.end(), site) != cluster_sites.end();
 }
@@ -129,6 +134,10 @@ bool SiteSnapshot::SharesClusterWith(const std::string& site) const {
 const MemberSnapshot* ClusterSnapshot::leader() const {
   auto found = std::find_if(members.begin(), members.end(), [&](auto& m) { return m.id == last_leader; });
   return found == members.end() ? nullptr : &*found;
+}
+
+bool ClusterSnapshot::FollowsLeaderElsewhere() const {
+  return leads_elsewhere && std::ranges::any_of(members, &MemberSnapshot::responds);
 }
 
 const SiteSnapshot& ClusterSnapshot::site(const std::string& name) const {

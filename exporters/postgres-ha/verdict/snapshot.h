@@ -88,6 +88,10 @@ struct Diagnosis {
   std::string who = {};  // As in Found.
   // A string is an error message. It may quote a server, so it never becomes a label.
   std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool> detail = {};
+  // The fault whose level and alert apply instead. A stopped server is a missing standby, or the reason for an outage.
+  const Cause* judged_as = nullptr;
+
+  Cause Judged() const;
 };
 
 struct FailoverPhase {
@@ -112,6 +116,7 @@ struct ClusterSnapshot {
   std::vector<MemberSnapshot> members = {};  // Sorted by MemberId.
   std::vector<SiteSnapshot> sites = {};      // In the order of the configuration.
   RoutesStatus routes = {};
+  bool write_port_has_worked = false;  // See VerifiedCheck.
   ClientsStatus clients = {};
   std::vector<HaproxyStatus> haproxies = {};
   std::vector<Backend> backends = {};
@@ -122,6 +127,7 @@ struct ClusterSnapshot {
   const MemberSnapshot* leader() const;  // The last leader, or null if it is unknown or no longer a member.
   const SiteSnapshot& site(const std::string& name) const;
   const SiteSnapshot& leading_site() const { return site(leading_site_name); }
+  bool FollowsLeaderElsewhere() const;  // Then it is no fault that nothing is known about writes.
   std::vector<const MemberSnapshot*> MembersInSiteOrder() const;
 };
 

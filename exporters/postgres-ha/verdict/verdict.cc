@@ -19,6 +19,7 @@ SqlLook PollOfLostAddress() {
 
 DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(options) {
   clients_.Configure(options);
+  ConfigureChecks(options);
   members_.Configure(std::move(options));
   UpdateBackends(Instant());
 }
@@ -29,10 +30,22 @@ void DataSet::Configure(DataSetOptions options) {
   patroni_.KeepOnlySitesOf(options);
   history_.KeepOnlySitesOf(options);
   clients_.Configure(options);
+  ConfigureChecks(options);
   for (auto& removed : members_.Configure(std::move(options))) history_.Forget(removed);
   UpdateDiscovered();
   DropFormerMembers();
   UpdateBackends(Instant());  // The last responses of the HAProxies count, however old they are.
+}
+
+void DataSet::ConfigureChecks(const DataSetOptions& options) {
+  const auto login_of = [](const ConnectionOptions& login) { return login.user + "/" + login.database + " "; };
+  std::string ports;
+  for (auto& site : options.sites)
+    for (auto& route : site.routes)
+      if (route.kind == RouteKind::kReadWrite) ports += login_of(site.connection) + ToText({route.host, route.port}) + " ";
+  write_port_.Configure(ports);
+  if (auto& check = options.application)
+    application_.Configure(login_of(check->connection) + (check->writes ? "rw " : "ro ") + check->statement);
 }
 
 // Containers get a new name whenever they are recreated, so no record may outlive its member.
@@ -86,6 +99,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* backend = std::get_if<BackendLook>(&e.seen))
     backends_.Observe(*backend, members_.LandedOn(backend->landed), e.end);
   if (auto* application = std::get_if<ApplicationLook>(&e.seen)) clients_.Observe(*application, {e.begin, e.end});
+  if (auto* check = std::get_if<ApplicationLook>(&e.seen); check && CauseOf(*check) == nullptr) application_.Succeeded();
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
   history_.Expire(e.end);
@@ -157,6 +171,7 @@ void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now
   const bool is_used = e.member.site == LeadingSite().name || LeadingSite().routes.empty();
   if (look.fresh && look.route == RouteKind::kReadWrite && is_used)
     clients_.ObserveLogin(BlockedClients::kWritePort, look.landed.answer, look.landed.error, e.end);
+  if (look.fresh && look.route == RouteKind::kReadWrite && look.landed.Writable()) write_port_.Succeeded();
   const Service* write_port = routes_.service(RouteKind::kReadWrite);
   if (write_port && look.route == RouteKind::kReadWrite && !look.fresh) {
     const bool open = write_port->state() != OutageWatch::State::kDown;
@@ -213,23 +228,27 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
       {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_}, LeadingSite().name, now);
   cluster.clients = clients_.Status(now.at);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
+  cluster.write_port_has_worked = write_port_.has_worked();
   cluster.outage_causes = outage_.causes();
   return cluster;
 }
 
 int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
-         members_.names().revision();
+         members_.names().revision() + write_port_.revision() + application_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
   return {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)},
-          {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()}};
+          {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()},
+          {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
   members_.Restore(std::string(file["system_identifier"].String().value_or("")),
                    file["identifier_has_led"].Bool().value_or(true), file["names_of_several"]);
+  write_port_.Restore(file["verified_write_port"]);
+  application_.Restore(file["verified_application"]);
   discovered_.Restore(file["discovered"], options().forget_after, now);
 }
 

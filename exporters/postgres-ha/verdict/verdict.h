@@ -11,6 +11,7 @@
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/verified_check.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
 
 // The verdict on one data set: all members of all sites that share a system identifier. It passes each piece of
@@ -44,6 +45,7 @@ class DataSet final : public ServiceVerdict {
   const Service& postgres() const { return availability_.service(); }
   const HaproxyFacts& haproxy() const { return haproxy_; }
   const BlockedClients& clients() const { return clients_; }
+  bool ApplicationHasWorked() const { return application_.has_worked(); }
   const Backends& backends() const { return backends_; }
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
@@ -62,6 +64,7 @@ class DataSet final : public ServiceVerdict {
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
   void PollFaster(Instant from);
+  void ConfigureChecks(const DataSetOptions& options);
   void UpdateDiscovered();
   void UpdateBackends(Instant now);
   void DropFormerMembers();
@@ -83,6 +86,7 @@ class DataSet final : public ServiceVerdict {
   HaproxyFacts haproxy_;
   Backends backends_;
   EtcdFacts etcd_;
+  VerifiedCheck write_port_, application_;
   OutageExplanation outage_;
   Instant fast_until_;
   Pace pace_ = Pace::kCalm;

@@ -55,6 +55,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PiholeApiDead", "DNS is up, but its API fails"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
     {"PiholesDown", "Pi-holes do not resolve names"},
+    {"PostgresDcsAlarm", "etcd has raised an alarm and accepts no writes"},
     {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
     {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
     {"PostgresDetailsHidden", "a member responds, but the exporter cannot open a new session", ValueSign::kZero},

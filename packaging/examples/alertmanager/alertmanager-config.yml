@@ -93,7 +93,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PostgresClientsBlocked"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit"}
+        - {name: alertname, matchType: "=~", value: "PostgresOldTransaction|PostgresConnectionsNearLimit|PostgresPoolNearLimit|PostgresSequenceRunningOut"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresArchiverFailing"}

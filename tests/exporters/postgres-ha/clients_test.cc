@@ -57,6 +57,16 @@ struct Cluster {
     const PoolerLook::Pool pool{"shop", "app", 8, longest_wait_seconds, std::to_string(last_response)};
     Post("pgbouncer", "", PoolerLook{"db1:6432", {}, {pool}});
   }
+  void Restart() {
+    const std::string saved = set->Save(NowAt(at));
+    ASSERT_TRUE(set.emplace(options).Restore(saved, NowAt(at)).ok());
+  }
+  std::set<std::string_view> Alerts() const {
+    std::set<std::string_view> alerts;
+    for (auto& found : CausesOf(Snapshot()))
+      if (found.Judged().level != FaultLevel::kNote) alerts.insert(found.Judged().alert);
+    return alerts;
+  }
   ClusterSnapshot Snapshot() const { return set->Snapshot(NowAt(at)); }
   Report Page() const { return Describe(Snapshot()); }
   std::vector<const Cause*> Causes() const {
@@ -264,7 +274,7 @@ TEST(NewClients, FailureOfOnlyTheExporterIsNamed) {
     Cluster c;
     c.Play(20, [&](int) { c.Post("canary", "pg1", CanaryLook{.answer = answer, .error = "the error"}); });
     EXPECT_EQ(c.Snapshot().state.up, true);
-    EXPECT_EQ(c.Snapshot().leader()->canary.up, std::nullopt);  // PostgresDetailsHidden reads this.
+    EXPECT_EQ(c.Snapshot().leader()->canary.up, std::nullopt);
     EXPECT_THAT(RowOf(c.Page().now, "Why"), HasSubstr("(the error)"));
   }
 }
@@ -341,6 +351,68 @@ TEST(NamedCauses, LagNamesItsReason) {
     });
     EXPECT_THAT(c.Causes(), ElementsAre(each.why)) << each.why->is;
   }
+}
+
+TEST(Levels, PausedReplayIsATicketWhileWalArrivesAndNoReadRouteLeadsThere) {
+  for (const std::string_view harm : {"", "no WAL", "readers"}) {
+    Cluster c;
+    if (harm == "readers") c.options.sites[0].routes = {{RouteKind::kReadOnly, "proxy", 5001}};
+    c.standby = Standby(1000, 1, 8);
+    c.standby.activity = Activity{.has_receiver = true};
+    c.standby.health = ServerHealth{.replay_paused = true};
+    c.Play(20, [&](int t) {
+      c.leader.position = 1000 + 100 * t;
+      if (harm != "no WAL") c.standby.received = c.leader.position;
+      c.Post(RouteEyeName("on-premise", RouteKind::kReadOnly, true), "",
+             RouteLook{RouteKind::kReadOnly, true, c.standby});
+    });
+    EXPECT_THAT(c.Alerts(), ElementsAre(harm.empty() ? "PostgresNeedsAttention" : "PostgresReplicationLag")) << harm;
+  }
+}
+
+TEST(Levels, ArchiverThatFallsBehindIsATicketUntilItStops) {
+  for (const double idle_seconds : {5, 400}) {
+    Cluster c;
+    c.leader.health = ServerHealth{.archive_wait_seconds = 400, .archived_unix_seconds = kOrigin - idle_seconds};
+    c.Play(2, [](int) {});
+    EXPECT_THAT(c.Alerts(), ElementsAre(idle_seconds < 300 ? "PostgresNeedsAttention" : "PostgresArchiverFailing"));
+  }
+}
+
+TEST(Levels, WritePortThatRejectsTheExporterPagesOnlyIfItHasWorked) {
+  for (const bool has_worked : {false, true}) {
+    Cluster c;
+    c.options.sites[0].routes = {{RouteKind::kReadWrite, "pooler", 6432}};
+    SqlLook rejected = Failed(Answer::kDenied);
+    rejected.error = "no such database: postgres";
+    c.Play(10, [&](int t) {
+      if (t == 5) c.Restart();
+      c.Post(RouteEyeName("on-premise", RouteKind::kReadWrite, true), "",
+             RouteLook{RouteKind::kReadWrite, true, has_worked && t < 5 ? c.leader : rejected});
+    });
+    EXPECT_THAT(c.Alerts(), ElementsAre(has_worked ? "PostgresNobodyLooking" : "PostgresNeedsAttention"));
+    EXPECT_THAT(RowOf(c.Page().now, "Why"), HasSubstr(rejected.error));
+  }
+}
+
+TEST(Levels, ApplicationStaysVerifiedAcrossARestartUnlessItsCheckChanges) {
+  Cluster c;
+  c.Play(1, [](int) {});
+  EXPECT_FALSE(c.set->ApplicationHasWorked());
+  c.Post("application", "", ApplicationLook{});
+  c.Restart();
+  EXPECT_TRUE(c.set->ApplicationHasWorked());
+  c.options.application->statement = "select typo";
+  c.Restart();
+  EXPECT_FALSE(c.set->ApplicationHasWorked());
+}
+
+TEST(Levels, StoppedServerIsATicketUntilItExplainsAnOutage) {
+  Cluster c;
+  c.Play(4, [&](int t) { c.standby = t < 2 ? c.standby : Failed(Answer::kRefused); });
+  EXPECT_THAT(c.Alerts(), ElementsAre("PostgresStandbyMissing"));
+  c.Play(2, [&](int) { c.leader = Failed(Answer::kRefused); });
+  EXPECT_THAT(c.Alerts(), ElementsAre("PostgresNoLeader"));
 }
 
 TEST(NamedCauses, OutageNamesWhyTheStandbyIsNotPromoted) {

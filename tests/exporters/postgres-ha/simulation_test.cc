@@ -515,7 +515,9 @@ std::string Contradiction(const DataSet& set, const Now& now) {
                           &cause::kSiteSilent, &cause::kEtcdNotWatched};
   if (up == true)
     if (auto* cause = has(of_outage)) return with("it works", cause);
-  if (up == true && page.now.grade == Grade::kGood && !causes.empty()) return with("it works", causes[0].cause);
+  for (auto& found : causes)
+    if (up == true && page.now.grade == Grade::kGood && found.Judged().level != FaultLevel::kNote)
+      return with("it works", found.cause);
   if (up == false && causes.empty()) return "an outage without a cause";
   const bool has_candidate = std::any_of(cluster.members.begin(), cluster.members.end(),
                                          [](auto& member) { return WouldBePromoted(member).IsYes(); });

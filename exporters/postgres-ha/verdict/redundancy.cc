@@ -1,0 +1,155 @@
+// Lists what is wrong with the standbys and the failover while the leader accepts writes.
+#include <algorithm>
+
+#include "exporters/postgres-ha/verdict/diagnosis.h"
+
+namespace {
+
+// Patroni reports its contact with the store once in each loop.
+constexpr double kStoreContactHoldsSeconds = 120;
+
+// HAProxy may have taken the member out of its read proxy since the exporter's sessions reached it.
+bool ServesReadRoute(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  bool is_taken_out = false;
+  for (auto& haproxy : cluster.haproxies) {
+    for (auto& server : haproxy.servers) {
+      if (!server.for_reads || server.member != m.label) continue;
+      if (!server.up.IsNo() && !server.spare) return true;
+      is_taken_out = server.up.IsNo();
+    }
+  }
+  return !is_taken_out && std::ranges::any_of(cluster.routes.sessions, [&](auto& route) {
+    return route.kind == RouteKind::kReadOnly && route.sessions.contains(m.label);
+  });
+}
+
+bool IsDisconnected(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const Activity* activity = m.activity.At(cluster.now.at);
+  return m.RespondsAsStandby() && !m.sql->archive_fed && activity != nullptr && !activity->has_receiver;
+}
+
+const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const Activity* activity = m.activity.At(cluster.now.at);
+  const ServerHealth* health = m.health.At(cluster.now.at);
+  if (m.responds && m.sql->archive_fed) return cause::kFedFromArchive;
+  if (!m.responds || activity == nullptr) return cause::kDataOld;
+  const bool lacks_wal = m.lag.loss_seconds > cluster.options.objectives.replication_lag_seconds;
+  if (health != nullptr && health->replay_paused) {
+    const bool is_harmless = activity->has_receiver && !lacks_wal && !ServesReadRoute(cluster, m);
+    return is_harmless ? cause::kReplayPausedSafely : cause::kReplayPaused;
+  }
+  if (activity->replay_conflict) return cause::kReplayBlocked;
+  if (!lacks_wal) return cause::kReplaySlow;
+  return activity->has_receiver ? cause::kReceivesLate : cause::kNotStreaming;
+}
+
+// A broken standby without readers does no more harm than a stopped one, while another on its site keeps up.
+bool IsBrokenSpare(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const ServerHealth* health = m.health.At(cluster.now.at);
+  const bool has_readers = health == nullptr || health->has_clients || ServesReadRoute(cluster, m);
+  return IsDisconnected(cluster, m) && !has_readers && std::ranges::any_of(cluster.members, [&](auto& other) {
+           return other.id.site == m.id.site && other.RespondsAsStandby() && !other.lags;
+         });
+}
+
+Causes OfStandby(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  Causes causes;
+  if (m.lags) {
+    const bool is_only_missing = !m.responds || IsBrokenSpare(cluster, m);
+    causes.push_back({&CauseOfLag(cluster, m), m.label, Diagnosis::Lag{*m.lag.replay_seconds},
+                      is_only_missing ? &cause::kFewMembers : nullptr});
+  }
+  if (m.lag.diverged_bytes > 0) causes.push_back({&cause::kHistoryDiverged, m.label});
+  if (m.RespondsAsStandby() && m.canary.up == false && m.canary.failure) {
+    if (const Answer answer = m.canary.failure->answer; IsTimeout(answer))
+      causes.push_back({&cause::kStandbyHangs, m.label});
+    else
+      causes.push_back({cause::Of(answer), m.label, "", &cause::kStandbyRefuses});
+  }
+  return causes;
+}
+
+Causes OfMissingCandidates(const ClusterSnapshot& cluster) {
+  const SiteSnapshot& site = cluster.leading_site();
+  if (site.failover_candidates != 0) return {};
+  Causes causes;
+  bool expects_standby = site.expected_members > 1;
+  for (auto& m : cluster.members) {
+    if (!m.prospect || !site.SharesClusterWith(m.id.site)) continue;
+    expects_standby = true;
+    const Cause* why_not = m.prospect->why_not;
+    if (m.RespondsAsStandby() && why_not != nullptr && cause::ConcernsCandidate(*why_not))
+      causes.push_back({why_not, m.label});
+  }
+  if (causes.empty() && expects_standby) causes.push_back({&cause::kNoCandidate});
+  return site.expected_members == 1 && site.cluster_sites.size() == 1 ? Causes() : causes;
+}
+
+Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  if (site.unmonitored != nullptr) return {};
+  int known = 0;
+  bool has_follower = false;
+  bool has_idle_disconnected = false;  // Without writes, no lag reveals it.
+  std::optional<double> least_loss;
+  for (auto& m : cluster.members) {
+    if (m.id.site != site.name || m.retired) continue;
+    ++known;
+    const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
+    has_follower |= m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at);
+    has_idle_disconnected |= IsDisconnected(cluster, m) && !m.lags;
+    if (const auto loss = m.lag.loss_seconds) least_loss = std::min(*loss, least_loss.value_or(*loss));
+  }
+  const std::string who = cluster.sites.size() > 1 ? "site " + site.name : "";
+  Causes causes;
+  if (!has_follower && site.name != cluster.leading_site_name && site.expected_members.value_or(known) > 0)
+    causes.push_back({&cause::kSiteWithoutStandby, who});
+  else if (site.expected_members > known || has_idle_disconnected)
+    causes.push_back({&cause::kFewMembers, who});
+  if (least_loss > cluster.options.rpo_objective_seconds) causes.push_back({&cause::kRpoAtRisk, who});
+  if (site.paused()) causes.push_back({&cause::kPaused, who});
+  return causes;
+}
+
+Causes OfStore(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  Causes causes = OfStoreOutage(site.store);
+  if (causes.empty()) {
+    for (auto& endpoint : site.store.ill) causes.push_back({&cause::kEtcdMemberUnhealthy, endpoint});
+    return causes;
+  }
+  const bool serves_patroni = std::ranges::any_of(cluster.members, [&](auto& m) {
+    if (!m.responds || !site.SharesClusterWith(m.id.site)) return false;
+    const double server_now = cluster.now.unix_seconds + m.sql->clock_offset_seconds.value_or(0);
+    return m.store_contact_unix_seconds > server_now - kStoreContactHoldsSeconds;
+  });
+  if (causes.front().cause == &cause::kEtcdSilent && serves_patroni) return {{&cause::kEtcdUnreachable}};
+  const bool has_alarm = std::ranges::any_of(site.store.looks, [](auto& look) { return look.alarms > 0; });
+  for (auto& found : causes) found.judged_as = has_alarm ? &cause::kEtcdStuck : &cause::kEtcdWithoutMajority;
+  return causes;
+}
+
+// An outage of the write port has its own causes.
+bool IsMisrouted(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const auto write_port = cluster.routes.services.find(RouteKind::kReadWrite);
+  if (write_port != cluster.routes.services.end() && write_port->second.open_outage()) return false;
+  return std::ranges::any_of(cluster.haproxies, [&](auto& haproxy) {
+    return std::ranges::any_of(haproxy.servers,
+                               [&](auto& server) { return server.member == m.label && server.mismatch == true; });
+  });
+}
+
+}  // namespace
+
+Causes OfRedundancy(const ClusterSnapshot& cluster) {
+  Causes causes;
+  for (auto& m : cluster.members) {
+    if (!m.retired) Append(causes, OfStandby(cluster, m));
+    if (IsMisrouted(cluster, m)) causes.push_back({&cause::kProxyMismatch, m.label});
+  }
+  Append(causes, OfMissingCandidates(cluster));
+  for (auto& site : cluster.sites) {
+    Append(causes, OfSite(cluster, site));
+    // A shared store is reported once.
+    if (site.cluster_sites.front() == site.name) Append(causes, OfStore(cluster, site));
+  }
+  return causes;
+}
