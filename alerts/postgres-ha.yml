@@ -625,6 +625,35 @@ groups:
       # A replay that was paused is a ticket, while WAL arrives and no read route depends on it. A standby that has neither
       # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
       # PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
+      - record: postgres:lagging_on_purpose
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, member) (
+            (
+              (
+                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  max_over_time(postgres_ha_replication_receiver_streaming[1d])
+                ) == 0
+              )
+              unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
+                max_over_time(postgres_ha_member_writable[1d]) == 1
+              )
+              unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+                label_replace(
+                  ha_cause_level_info{service="postgres",cause="data_old",level=~"defect|danger",exported_service=""},
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "member", "$1", "who", "(.+)"
+              )
+            )
+            or label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="replay_paused",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -632,31 +661,8 @@ groups:
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
-          unless (
-            (
-              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                max_over_time(postgres_ha_replication_receiver_streaming[1d])
-              ) == 0
-            )
-            unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
-              max_over_time(postgres_ha_member_writable[1d]) == 1
-            )
-            unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause="data_old",level=~"defect|danger",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
-            )
-          )
+          unless on (namespace, env, environment, team, pg_cluster, member) postgres:lagging_on_purpose
           unless postgres:unused_broken_standby
-          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause="replay_paused",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
-          )
           unless (
             (
               postgres:replication_lag_seconds:fresh
@@ -1387,6 +1393,18 @@ groups:
             - max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_reserved_connections)
           )
 
+      - record: postgres:slow_archivers
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, member) (
+            label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="archiving_slow",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+
       # Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports no
       # failure, so waiting files count as well. If no file was ever archived, they also give the duration. A backlog that
       # the archiver is working on is a ticket. Thresholds: postgres:archiver_patience_seconds = 300.
@@ -1431,13 +1449,7 @@ groups:
                   postgres_ha_archiver_waiting_seconds
                 ) > 300
               )
-              unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-                label_replace(
-                  ha_cause_level_info{service="postgres",cause="archiving_slow",exported_service=""},
-                  "pg_cluster", "$1", "scope", "(.+)"
-                ),
-                "member", "$1", "who", "(.+)"
-              )
+              unless on (namespace, env, environment, team, pg_cluster, member) postgres:slow_archivers
             )
           )
           and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
@@ -1847,7 +1859,22 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
-            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC
+            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
+            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
+            }}{{ end }}{{ range printf
+            "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
+            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
             the new one.
@@ -2950,6 +2977,34 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_cause_level_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_change_lost_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_change_lost_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_change_lost_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_change_outage_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_change_outage_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_change_outage_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_change_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_change_timestamp_seconds{exported_service=~"postgres.*"}
+              and time() - timestamp(ha_change_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -34,6 +34,13 @@ def members_with(cause: str) -> str:
               "pg_cluster", "$1", "scope", "(.+)"), "member", "$1", "who", "(.+)")"""
 
 
+def of_failover(metric: str, words: str) -> str:
+    """Quotes a figure of the change of leader that the alert names, which need not be the last one."""
+    return f"""{{{{ range printf "max({metric} and ignoring (from, to, kind) topk(1,
+    ha_change_timestamp_seconds{{service='postgres',scope=%q,to=%q,kind=%q}}))" $labels.scope $labels.to $labels.kind
+    | query }}}}; {words} {{{{ .Value | humanizeDuration }}}}{{{{ end }}}}"""
+
+
 # The transaction at the head of a lock queue.
 BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q})" $labels.pg_cluster | query }}; {{ if
     .Value }}pid {{ printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction
@@ -362,16 +369,18 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site, member)
             max_over_time(postgres_ha_application_connections{application!~"sentinel_exporter|Patroni.*"}[10m]) > 0
             unless on (pg_cluster, member) increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0"""),
+    record(
+        "postgres:lagging_on_purpose",
+        why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
+        expr=f"""group by (pg_cluster, member) (postgres:archive_fed or {members_with('cause="replay_paused"')})"""),
     alert(
         "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
-        why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
-        expr=f"""
+        expr="""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
-            unless on (pg_cluster, target_site, member) postgres:archive_fed
+            unless on (pg_cluster, member) postgres:lagging_on_purpose
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
-            unless on (pg_cluster, member) {members_with('cause="replay_paused"')}
             unless on (pg_cluster, target_site, member) (
               postgres:replication_lag_seconds:fresh
               - on (pg_cluster, target_site, member) (
@@ -702,13 +711,14 @@ RULES: list[Rule] = [
             wait for a lock before you enlarge the pool.""",
         dashboard=HEALTH, of="pg_cluster"),
 
+    record("postgres:slow_archivers", f"""group by (pg_cluster, member) ({members_with('cause="archiving_slow"')})"""),
     alert(
         "PostgresArchiverFailing", P1, for_="5m", site=TARGET_SITE,
         why="""
             Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports
             no failure, so waiting files count as well. If no file was ever archived, they also give the duration. A
             backlog that the archiver is working on is a ticket.""",
-        expr=f"""
+        expr="""
             (
               max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds) > 0
               and on (pg_cluster, target_site, member) postgres_ha_archiver_last_failure_timestamp_seconds
@@ -728,7 +738,7 @@ RULES: list[Rule] = [
               )
               or max by (pg_cluster, target_site, member) (postgres_ha_archiver_waiting_seconds)
                 > scalar(postgres:archiver_patience_seconds)
-              unless on (pg_cluster, member) {members_with('cause="archiving_slow"')}
+              unless on (pg_cluster, member) postgres:slow_archivers
             )
             and on (pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
             and on (pg_cluster, target_site, member) postgres:member_writable:fresh == 1""",
@@ -997,7 +1007,9 @@ RULES: list[Rule] = [
             time() - topk by (service, scope) (1,
               max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h]))
             < scalar(postgres:event_window_seconds)""",
-        summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT,
+        summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT
+        + of_failover("ha_change_outage_seconds", "downtime") + of_failover("ha_change_lost_seconds", "estimated loss of writes")
+        + causes("postgres", only="demoted"),
         description="""
             The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
             the new one.""",

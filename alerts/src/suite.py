@@ -22,7 +22,7 @@ from wiring import DISCARD, route, scrape_jobs
 JOBS_FILE = "scrape/jobs.yml"
 ROUTE_FILE = "route.yml"
 # Labels of alerts, or of series that the rules read, that no expression names.
-UNNAMED_LABELS = ("answers", "others", "who", "cause", "kind", "version", "revision", "flavor", "standby", "type",
+UNNAMED_LABELS = ("seq", "answers", "others", "who", "cause", "kind", "version", "revision", "flavor", "standby", "type",
                   "collector", "target", "sequence", "setting", "successor", "active_value", "successor_value")
 LINKS = """
 The addresses with which the links in alerts begin. Set the labels in your copy, or `links` in the settings of

@@ -86,6 +86,8 @@ const Cause kPaused{"paused", "Patroni is paused, so it promotes no member", "Ru
 const Cause kNoLeader{"no_leader", "no member is the leader", "", "", FaultLevel::kOutage, "PostgresNoLeader"};
 const Cause kShutDown{"shut_down",       "was the leader, and was shut down cleanly", "", "", FaultLevel::kOutage,
                       "PostgresNoLeader"};
+const Cause kDemoted{"demoted", "stepped down as the leader while Patroni's store was failing", "", "",
+                     FaultLevel::kNote};
 const Cause kAboutToTakeOver{"about_to_take_over", "Patroni can promote it", "Wait for the automatic failover.", "",
                              FaultLevel::kOutage,  "PostgresNoLeader"};
 const Cause kAloneAfterwards{

@@ -29,6 +29,8 @@ extern const Cause kNoLeader, kAboutToTakeOver, kNotTakenOver, kManualOnly, kNoE
     kEtcdNotWatched, kNoPromotionQuorum, kSiteSilent, kAloneAfterwards;
 // The leader was stopped on request, as in routine work. The alerts then wait for the recovery time objective.
 extern const Cause kShutDown;
+// It was shut down without a request. Once writes work again, this explains the failover.
+extern const Cause kDemoted;
 // The variants of kAboutToTakeOver and kNotTakenOver for other failover managers.
 extern const Cause kManagerCanPromote, kManagerOverdue;
 

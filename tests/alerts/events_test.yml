@@ -14,6 +14,12 @@ tests:
         values: _ 1x80
       - series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="a",instance="y"}'
         values: _ 44x80
+      - series: 'ha_change_timestamp_seconds{service="postgres",scope="a",seq="0",from="m1",to="m2",kind="failover"}'
+        values: _ 45x80
+      - {series: 'ha_change_outage_seconds{service="postgres",scope="a",seq="0"}', values: _ 12x80}
+      - {series: 'ha_change_outage_seconds{service="postgres",scope="a",seq="1"}', values: _ 99x80}
+      - {series: 'ha_change_lost_seconds{service="postgres",scope="a",seq="0"}', values: _ 0x80}
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="m1",cause="demoted",is="stepped down"}', values: 1x80}
       - series: 'ha_last_failover_info{service="postgres",scope="a",from="m2",to="m1",kind="unseen",instance="z"}'
         values: 1x80
       - series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="a",instance="z"}'
@@ -36,7 +42,8 @@ tests:
                          kind: failover, site: all, severity: warning, priority: P2,
                          component: postgres}
             exp_annotations:
-              summary: "a: m2 took over from m1 (failover) at 00:00 UTC"
+              summary: >-
+                a: m2 took over from m1 (failover) at 00:00 UTC; downtime 12s; estimated loss of writes 0s; m1: stepped down
       - {eval_time: 63m, alertname: PostgresFailover}
     promql_expr_test:
       - eval_time: 60m

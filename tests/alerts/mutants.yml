@@ -93,7 +93,7 @@
 - {rule: PostgresReplicationLag, name: for of one scrape a minute and its delay,
    old: "for: 90s", new: "for: 75s"}
 - {rule: PostgresReplicationLag, name: one that is fed from the archive lags,
-   old: "unless on (pg_cluster, target_site, member) postgres:archive_fed", new: ""}
+   old: "unless on (pg_cluster, member) postgres:lagging_on_purpose", new: ""}
 - {rule: "postgres:replication_lag_seconds:fresh", alert: PostgresReplicationLag, name: samples of a scrape a minute are too old,
    old: "fresh(postgres_ha_replication_lag_seconds)", new: "(postgres_ha_replication_lag_seconds and time() - timestamp(postgres_ha_replication_lag_seconds) < 60)"}
 - {rule: "postgres:replication_lag_seconds:fresh", alert: PostgresReplicationLag, name: one that streams lags for who does not see it,

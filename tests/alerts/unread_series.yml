@@ -107,7 +107,6 @@ neutral:
   - "*_info"
   - "*_interval_seconds"
   - "*_start_timestamp_seconds"
-  - ha_change_timestamp_seconds
   - process_{cpu_seconds_total,threads,resident_memory_bytes,virtual_memory_bytes}
   - sentinel_exporter_{collector,scrape}_duration_seconds
   - sentinel_exporter_{config_last_reload_success_timestamp_seconds,http_requests_total,scrapes_shared_total}

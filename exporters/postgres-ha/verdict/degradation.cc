@@ -14,6 +14,8 @@ constexpr double kArchivePatienceSeconds = 300;
 constexpr double kSlotLimitRatio = 0.8;
 constexpr double kSequenceWarningRatio = 0.9;
 constexpr double kWraparoundWarningRatio = 0.5;
+// PostgresFailover quotes it for as long.
+constexpr Duration kDemotionShownFor = std::chrono::hours(1);
 
 // What HAProxy reports about the leader explains most failures of the write port.
 Causes OfWriteProxy(const ClusterSnapshot& cluster, const RoutesStatus::Session& port) {
@@ -207,5 +209,7 @@ Causes OfDegradation(const ClusterSnapshot& cluster) {
       check && check->sequence && CauseOf(*check) != &cause::kSequenceExhausted)
     if (check->sequence->ratio >= kSequenceWarningRatio)
       causes.push_back({&cause::kSequenceRunsOut, "sequence " + check->sequence->name});
+  if (cluster.demotion && cluster.now.at - cluster.demotion->at < kDemotionShownFor)
+    causes.push_back({&cause::kDemoted, cluster.demotion->member});
   return causes;
 }

@@ -111,7 +111,7 @@ Causes OfOutage(const ClusterSnapshot& cluster) {
   if (site.paused()) causes.push_back({&cause::kPaused});
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
   if (auto* leader = cluster.leader(); leader != nullptr && leader->stop.shut_down)
-    causes.push_back({&cause::kShutDown, leader->label});
+    causes.push_back({cluster.demotion ? &cause::kDemoted : &cause::kShutDown, leader->label});
   if (causes.empty()) causes.push_back({&cause::kNoLeader});
   Append(causes, OfPendingFailover(cluster));
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));

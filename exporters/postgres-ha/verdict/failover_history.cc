@@ -8,6 +8,12 @@ namespace {
 constexpr Duration kMaxPollGap = std::chrono::seconds(10);
 // How long a data loss waits for the exact position from Patroni's history.
 constexpr Duration kHistoryTimeout = std::chrono::seconds(60);
+// Patroni demotes its leader within this time of losing the store. An older failure is one of the path to it.
+constexpr Duration kMaxTimeToDemotion = std::chrono::minutes(2);
+// A demotion that has begun continues although the store returns.
+constexpr Duration kStoreFailureHolds = std::chrono::seconds(10);
+// A Patroni that runs and has its store returns a member list within two of its polls.
+constexpr double kListOverdueSeconds = 4;
 
 // Whether the last poll proves that a member which is not writable has stopped writing. A timeout does not.
 bool HasStopped(const Member& m) {
@@ -58,9 +64,35 @@ bool FailoverHistory::ObserveSql(const Membership& members, const MemberId& id, 
   service.SetSplitBrain(split_brain_.proven());
 
   if (member.Writable()) return ObserveWritable(members, poll);
-  if (id == leader_) return true;
+  if (id == leader_) {
+    DetectDemotion(poll);
+    return true;
+  }
   DetectEndOfRival(poll);
   return false;
+}
+
+void FailoverHistory::ObserveStore(StoreObserver observer, bool works, Instant end) {
+  if (works)
+    store_worked_[observer] = end;
+  else if (store_worked_.contains(observer) && end - store_worked_.at(observer) < kMaxTimeToDemotion)
+    store_failed_.See(true, end, kStoreFailureHolds);
+}
+
+void FailoverHistory::DetectDemotion(const Poll& poll) {
+  const Instant now = poll.member.poll.last.end;
+  if (poll.before.Writable()) demotion_.reset();
+  const bool begins_shutdown = poll.member.stop.shut_down_as_primary && !poll.before.stop.shut_down_as_primary;
+  if (begins_shutdown && store_failed_.At(now) != nullptr) demotion_ = Demotion{poll.label, now};
+
+  // Patroni may respond from its cache until it gives up. It then restarts the server as a standby, and has no list.
+  const SqlLook& look = *poll.member.sql;
+  const auto listed = store_worked_.find(StoreObserver::kPatroni);
+  if (!look.in_recovery || !poll.member.stop.shut_down_as_primary || listed == store_worked_.end()) return;
+  const double uptime = poll.now.unix_seconds + look.clock_offset_seconds.value_or(0) - look.start_unix_seconds;
+  const Duration without_list = now - listed->second;
+  if (std::min(uptime, Seconds(without_list)) > kListOverdueSeconds && without_list < kMaxTimeToDemotion)
+    demotion_ = Demotion{poll.label, now};
 }
 
 // Returns whether the member has replaced another leader.
@@ -144,7 +176,8 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
     // Requests and lock changes from before the old leader's tenure concerned another leader.
     const Instant from = std::max(old_leader->writes.last_writable->end - kMaxPollGap, tenure_->since);
     const bool requested = locks_[poll.id.site].Requested(from, time.end) == true;
-    kind = old_leader->stop.shut_down_as_primary || requested ? "switchover" : "failover";
+    if (requested) demotion_.reset();
+    kind = (old_leader->stop.shut_down_as_primary && !demotion_) || requested ? "switchover" : "failover";
   }
   const PollTime promotion{poll.before.sql ? poll.before.poll.last.begin : time.begin, time.end};
   poll.service.Failover({poll.now.Unix(promotion.middle()), poll.service.last_holder(), poll.label, kind, {}});

@@ -35,6 +35,9 @@ class FailoverHistory {
                   const Now& now);
   // Records an event of the leader lock in the site's etcd.
   void ObserveLock(const std::string& site, const DcsLook& look, Instant end, Service& service);
+  // Records whether the store of the leader's Patroni works, as `observer` sees it.
+  enum class StoreObserver { kExporter, kPatroni };
+  void ObserveStore(StoreObserver observer, bool works, Instant end);
   // Records Patroni's timeline history, which makes the last data loss exact.
   void ObserveHistory(const std::vector<Promotion>& history, Service& service);
   // Marks transactions of the member as heartbeats, which do not count as lost writes.
@@ -50,6 +53,12 @@ class FailoverHistory {
 
   const MemberId& leader() const { return leader_; }               // The last one seen.
   const std::optional<Tenure>& tenure() const { return tenure_; }  // Absent until this process has seen a leader.
+  // The last leader that has stopped, if it shut down while its store was failing. That is clean, but not planned.
+  struct Demotion {
+    std::string member;
+    Instant at;
+  };
+  const std::optional<Demotion>& demotion() const { return demotion_; }
   const WalHistory& wal() const { return wal_; }
   const Incidents& incidents() const { return incidents_; }
   const LockStory* LockOf(const std::string& site) const;  // Null unless the site's etcd is watched.
@@ -74,6 +83,7 @@ class FailoverHistory {
   };
 
   bool ObserveWritable(const Membership& members, const Poll& poll);
+  void DetectDemotion(const Poll& poll);
   void DetectRestart(const Poll& poll);
   void RecordRollback(const Poll& poll);
   void RecordFailover(const Poll& poll, const Member* old_leader);
@@ -86,6 +96,9 @@ class FailoverHistory {
   MemberId leader_;
   std::optional<Tenure> tenure_;
   bool leader_was_foreign_ = false;  // The next leader then replaces no one.
+  std::map<StoreObserver, Instant> store_worked_;
+  Seen<bool> store_failed_;
+  std::optional<Demotion> demotion_;
   WalHistory wal_;
   std::map<MemberId, Rival> rivals_;
   SplitBrain split_brain_;

@@ -116,6 +116,7 @@ ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& lea
   if (!HasPromotionQuorum(cluster)) DisqualifyCandidates(cluster, cause::kNoPromotionQuorum);
   cluster.routes = from.routes.Status(now.at);
   cluster.haproxies = from.haproxy.Status(options, from.members.all(), roles, now.at);
+  cluster.demotion = from.history.demotion();
   cluster.incidents = from.history.incidents();
   cluster.failover_phases = PhasesOfLastFailover(cluster.postgres, from.routes.service(RouteKind::kReadWrite),
                                                  from.history.LockOf(leading_site), cluster.last_leader.name, now);

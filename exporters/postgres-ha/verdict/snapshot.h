@@ -122,6 +122,7 @@ struct ClusterSnapshot {
   std::vector<Backend> backends = {};
   std::vector<Diagnosis> outage_causes = {};  // See OutageExplanation.
   Incidents incidents{kPostgresIncidents};
+  std::optional<FailoverHistory::Demotion> demotion = {};
   std::vector<FailoverPhase> failover_phases = {};
 
   const MemberSnapshot* leader() const;  // The last leader, or null if it is unknown or no longer a member.

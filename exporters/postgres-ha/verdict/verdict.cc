@@ -92,7 +92,11 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     haproxy_.Step(site, *haproxy, e.end);
     if (auto* polled = options().Site(site)) haproxy_.Recognise(*polled, haproxy->name, members_.all());
   }
-  if (auto* etcd = std::get_if<EtcdLook>(&e.seen)) etcd_.Step(site, *etcd, e.end);
+  if (auto* etcd = std::get_if<EtcdLook>(&e.seen)) {
+    etcd_.Step(site, *etcd, e.end);
+    const EtcdHealth health = etcd_.HealthOf(members_.SitesOfCluster(LeadingSite().name), now);
+    if (!health.all.empty()) history_.ObserveStore(FailoverHistory::StoreObserver::kExporter, health.quorum == true, e.end);
+  }
   if (auto* store = std::get_if<StoreLook>(&e.seen)) etcd_.Step(*store, e.end);
   if (auto* dcs = std::get_if<DcsLook>(&e.seen)) history_.ObserveLock(site, *dcs, e.end, availability_.service());
   if (auto* pooler = std::get_if<PoolerLook>(&e.seen)) clients_.Observe(*pooler, {e.begin, e.end});
@@ -153,6 +157,8 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
 void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now) {
   const PollTime time{e.begin, e.end};
   if (look.alive) availability_.ObserveContact(e.begin);
+  if (look.alive && e.member == history_.leader())
+    history_.ObserveStore(FailoverHistory::StoreObserver::kPatroni, look.has_cluster, e.end);
   if (look.history) history_.ObserveHistory(*look.history, availability_.service());
   for (auto& removed : members_.ObserveAnnouncements(e.member.site, look)) history_.Forget(removed);
   const auto by_site = members_.SplitBySite(e.member.site, look);

@@ -30,6 +30,7 @@ const Finding kFindings[] = {
       "PostgresConnectionsNearLimit",
       "PostgresDcsWithoutQuorum",
       "PostgresDetailsHidden",
+      "PostgresFailover",
       "PostgresHungPostmaster",
       "PostgresNoFailoverCandidate",
       "PostgresNoLeader",

@@ -415,6 +415,31 @@ TEST(Levels, StoppedServerIsATicketUntilItExplainsAnOutage) {
   EXPECT_THAT(c.Alerts(), ElementsAre("PostgresNoLeader"));
 }
 
+TEST(NamedCauses, ShutdownDuringAFailureOfTheStoreIsNoSwitchover) {
+  for (const std::string_view store :
+       {"works", "is never reached", "stalls", "is cut off from the leader", "is cached"}) {
+    Cluster c;
+    c.options.sites[0].etcd.endpoints = {"http://etcd:2379"};
+    c.Play(40, [&](int t) {
+      const bool fails = t >= 10 && t < 25;
+      EtcdLook etcd;
+      etcd.endpoint = "etcd:2379";
+      etcd.healthy = etcd.answered = store != "is never reached" && !(store == "stalls" && fails);
+      c.Post("etcd", "", etcd);
+      PatroniLook patroni = PatroniList({});
+      patroni.has_cluster = !(store == "is cut off from the leader" && fails);
+      if (store == "is cached" && t >= 22) patroni = {};
+      c.Post("patroni", "pg1", patroni);
+      if (t == 22) c.leader = Failed(Answer::kStarting, true);
+      if (t == 24) c.leader = Standby(1000, 1, kOrigin + 24);
+      if (t == 34) c.standby = Primary(1000, 2);
+    });
+    const bool is_planned = store == "works" || store == "is never reached";
+    EXPECT_EQ(c.set->postgres().failovers().at(0).kind, is_planned ? "switchover" : "failover") << store;
+    EXPECT_EQ(testing::Value(c.Causes(), Contains(&cause::kDemoted)), !is_planned) << store;
+  }
+}
+
 TEST(NamedCauses, OutageNamesWhyTheStandbyIsNotPromoted) {
   Cluster c;
   PatroniLook list;
