@@ -1483,7 +1483,7 @@ groups:
       - record: postgres:without_verdict
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
+            ha_look_interval_seconds{service=~"postgres|postgres_r.",exported_service=""}
           )
           unless max by (namespace, env, environment, team, service, scope) (
             ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
@@ -2521,7 +2521,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A transaction that other sessions keep waiting for counts at any age.
+      # A transaction that other sessions keep waiting for counts at any age. Thresholds: postgres:blocked_clients_seconds =
+      # 60.
       - alert: PostgresOldTransaction
         expr: >-
           (
@@ -2542,8 +2543,13 @@ groups:
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_oldest_transaction_objective_seconds)
           )
-          or max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_lock_blocker_transaction_seconds or postgres_ha_lock_queue_seconds
+          or (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_lock_blocker_transaction_seconds or postgres_ha_lock_queue_seconds
+            )
+            unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_lock_queue_seconds < 60
+            )
           )
         for: 5m
         keep_firing_for: 2m

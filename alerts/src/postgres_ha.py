@@ -803,7 +803,8 @@ RULES: list[Rule] = [
             > on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_oldest_transaction_objective_seconds)
             or max by (pg_cluster, target_site, member) (
-              postgres_ha_lock_blocker_transaction_seconds or postgres_ha_lock_queue_seconds)""",
+              postgres_ha_lock_blocker_transaction_seconds or postgres_ha_lock_queue_seconds)
+            unless on (pg_cluster, target_site, member) postgres_ha_lock_queue_seconds < scalar(postgres:blocked_clients_seconds)""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: a transaction has been open for {{ $value |
             humanizeDuration }}""" + BLOCKER,
@@ -864,7 +865,7 @@ RULES: list[Rule] = [
             Services that are monitored (ha_look_interval_seconds is always present) but whose state is unknown. A route that
             has never admitted the exporter is a ticket.""",
         expr="""
-            max by (service, scope) (ha_look_interval_seconds{service=~"postgres.*"})
+            max by (service, scope) (ha_look_interval_seconds{service=~"postgres|postgres_r."})
             unless on (service, scope) postgres:service_up:fresh
             unless on (service, scope) postgres:leader_elsewhere
             unless on (service, scope) (

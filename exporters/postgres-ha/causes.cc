@@ -214,6 +214,11 @@ const Cause kPoolExhausted{
     "pool_exhausted", "clients wait in PgBouncer for a server connection",
     "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.",
     "PostgresClientsBlocked", FaultLevel::kOutage};
+const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock", "", "", FaultLevel::kNote};
+const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "", FaultLevel::kNote};
+const Cause kOnlyReservedLeft{"new_sessions", "has reached max_connections",
+                              "End unneeded sessions, or raise max_connections.", "PostgresClientsBlocked",
+                              FaultLevel::kOutage};
 const Cause kTlsDistrusted{
     "new_sessions", "its TLS certificate is no longer trusted or TLS is off, and no other client is seen to log in",
     "Restore its certificate and chain. If the clients trust its new CA, add that to the exporter's sslrootcert.",
@@ -228,6 +233,9 @@ const Cause kApplicationRejected{"application", "the application's login is reje
 const Cause kApplicationTimesOut{"application", "the application's connection or statement times out",
                                  "Look for a full pool, a lock, or an overloaded server.", "PostgresClientsBlocked",
                                  FaultLevel::kOutage};
+const Cause kApplicationLockedOut{"application", "the application's statement times out while a lock blocks sessions",
+                                  "End the blocking transaction (pg_terminate_backend, or ROLLBACK PREPARED).",
+                                  "PostgresClientsBlocked", FaultLevel::kOutage};
 const Cause kApplicationStatementFails{"application", "the application's statement fails",
                                        "Check its privileges and the last migration.", "PostgresClientsBlocked",
                                        FaultLevel::kOutage};

@@ -49,7 +49,10 @@ bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails, kReadPortFails;
 // Why clients wait or fail while the leader accepts writes.
 extern const Cause kLockQueue, kPoolExhausted, kTlsDistrusted, kApplicationCannotConnect, kApplicationRejected,
-    kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted;
+    kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted, kApplicationLockedOut,
+    kOnlyReservedLeft;
+// The variants of kLockQueue and kPoolExhausted for a queue that has moved within the last minute.
+extern const Cause kSlowLockQueue, kSlowPool;
 // Why the write port fails.
 extern const Cause kProxySilent, kProxyDisabledLeader, kProxyCheckFails, kProxyFull, kBehindProxyFails,
     kPortLeadsAstray, kPortClosed, kPortFull, kPortUnreachable, kPortCertificate, kPoolerLacksServer, kPoolerStalls,

@@ -248,7 +248,7 @@
 
 # ---- Blindness
 - {rule: "postgres:without_verdict", alert: PostgresNobodyLooking, name: plain absent,
-   old: "max by (service, scope) (ha_look_interval_seconds{service=~\"postgres.*\"})\n          unless on (service, scope) postgres:service_up:fresh",
+   old: "max by (service, scope) (ha_look_interval_seconds{service=~\"postgres|postgres_r.\"})\n          unless on (service, scope) postgres:service_up:fresh",
    new: "absent(ha_service_up{service=\"postgres\"})"}
 - {rule: "postgres:unseen_members:count", alert: PostgresNobodyLooking, name: a member for each observer,
    old: "max by (pg_cluster, member, state)", new: "max by (pg_cluster, member, state, instance)"}
@@ -262,8 +262,8 @@
 - {rule: "postgres:without_verdict", alert: PostgresNobodyLooking, name: a leftover verdict is believed,
    old: "postgres:service_up:fresh", new: "max by (service, scope) (ha_service_up)"}
 - {rule: "postgres:without_verdict", alert: PostgresNobodyLooking, name: no merging of observers,
-   old: "max by (service, scope) (ha_look_interval_seconds{service=~\"postgres.*\"})",
-   new: "ha_look_interval_seconds{service=~\"postgres.*\"}"}
+   old: "max by (service, scope) (ha_look_interval_seconds{service=~\"postgres|postgres_r.\"})",
+   new: "ha_look_interval_seconds{service=~\"postgres|postgres_r.\"}"}
 - {rule: "postgres:without_verdict", alert: PostgresNobodyLooking, name: who watches only standbys is blind,
    old: "unless on (service, scope) postgres:leader_elsewhere", new: ""}
 - {rule: "postgres:leader_elsewhere", alert: PostgresNobodyLooking, name: also if no member answers,

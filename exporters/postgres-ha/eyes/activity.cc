@@ -26,7 +26,7 @@ constexpr Statement kLockWaits = {
     "   wait_event from pg_catalog.pg_stat_get_activity(null)),"
     " waiters as (select pid, count(*) over () as total from sessions"
     "   where wait_event_type = 'Lock' and wait_event not in ('advisory', 'virtualxid', 'extend')"
-    "   and application_name <> 'sentinel_exporter' order by state_change limit 32)"
+    "   order by state_change limit 32)"
     " select w.pid, w.total, blocker, coalesce(nullif(b.application_name, ''), b.backend_type), b.state,"
     " extract(epoch from b.xact_start), extract(epoch from clock_timestamp() - b.xact_start)"
     " from waiters as w cross join unnest(pg_catalog.pg_blocking_pids(w.pid)) as blocker"

@@ -53,6 +53,7 @@ const MetricTable<ClientsStatus, 1> kApplicationCheck(
 void ShowClients(const ClusterSnapshot& cluster, Samples& out) {
   const std::string& name = cluster.options.name;
   const ClientsStatus& clients = cluster.clients;
+  if (cluster.client_outages) cluster.client_outages->Show(cluster.now, {}, out);
   double blocked_seconds = 0;
   for (auto& blockage : clients.blockages) blocked_seconds = std::max(blocked_seconds, blockage.seconds);
   if (cluster.state.up == true) out.Add(kClientsBlocked, {name}, blocked_seconds);

@@ -149,7 +149,7 @@ ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Explanation>
   ReportCard card = CardWithCauses(cluster, causes, true, lead, "PostgresStandbyMissing");
   if (!causes.empty() && causes.at(0).cause.name == cause::kWritePortFails.name)
     card.title = TitleOf(cluster) + " is up, but clients do not reach the leader";
-  else if (!cluster.clients.blockages.empty())
+  else if (std::ranges::any_of(cluster.clients.blockages, &Blockage::IsOutage))
     card.title = TitleOf(cluster) + " is up, but clients wait or fail";
   return card;
 }
@@ -282,6 +282,7 @@ std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster) {
 std::vector<Story> EventsOf(const ClusterSnapshot& cluster) {
   std::vector<Story> events = cluster.postgres.Stories(InWords(Explain(cluster.outage_causes, cluster.now)));
   for (auto& [kind, port] : cluster.routes.services) std::ranges::move(port.Stories(), std::back_inserter(events));
+  if (cluster.client_outages) std::ranges::move(cluster.client_outages->Stories(), std::back_inserter(events));
   std::ranges::move(cluster.incidents.Stories(cluster.options.name), std::back_inserter(events));
   return events;
 }
@@ -299,6 +300,9 @@ Report Describe(const ClusterSnapshot& cluster) {
   AddDifferencesTable(ComparisonsOf(cluster), report);
   report.strips = {cluster.postgres.Day("Writes", cluster.now)};
   for (auto& [kind, port] : cluster.routes.services) report.strips.push_back(port.Day(PortName(kind), cluster.now));
+  if (cluster.client_outages)
+    if (ReportStrip strip = cluster.client_outages->Day("Application", cluster.now); !strip.outages.empty())
+      report.strips.push_back(std::move(strip));
   report.events = NewestFirst(EventsOf(cluster));
   return report;
 }

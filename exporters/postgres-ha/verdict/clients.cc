@@ -11,9 +11,16 @@ constexpr Duration kReportInterval = std::chrono::seconds(2);
 constexpr Duration kReportHolds = std::chrono::seconds(10);
 // A blockage is over when it has not been seen for this long. The application is checked at least this often.
 constexpr Duration kOverAfter = std::chrono::seconds(15);
+// PgBouncer reads its clock once in each turn of its loop.
+constexpr double kPoolerClockSlackSeconds = 0.5;
 
 bool IsSameTransaction(const LockQueue& a, const LockQueue& b) {
   return a.pid == b.pid && a.transaction_start == b.transaction_start;
+}
+
+const Cause* WhileItMayMove(const Cause* why) {
+  if (why == &cause::kLockQueue) return &cause::kSlowLockQueue;
+  return why == &cause::kPoolExhausted ? &cause::kSlowPool : why;
 }
 
 }  // namespace
@@ -49,11 +56,12 @@ void BlockedClients::Configure(const DataSetOptions& options) {
   application_role_ = options.application ? "role " + options.application->connection.user : "";
 }
 
-void BlockedClients::Add(const std::string& key, PollTime span, Blockage blockage) {
+void BlockedClients::Add(const std::string& key, Span span, Blockage blockage) {
   Record& record = records_[key];
   record.latest = std::move(blockage);
   while (!record.spans.empty() && record.spans.back().end >= span.begin) {
     span.begin = std::min(span.begin, record.spans.back().begin);
+    span.proven = std::min(span.proven, record.spans.back().proven);
     record.spans.pop_back();
   }
   record.spans.push_back(span);
@@ -73,13 +81,17 @@ void BlockedClients::ObserveQueue(const MemberId& id, const std::string& label, 
   if (const auto known = queues_.find(id); known != queues_.end())
     if (!queue || !IsSameTransaction(*queue, known->second.queue)) queues_.erase(known);
   if (!queue) return;
+  if (!look.in_recovery) leader_queue_.See({id, *queue}, time.end, kWindow);
   QueueRun& run = queues_.try_emplace(id, QueueRun{*queue, time.end, time.end, {}}).first->second;
   run.queue = *queue;
   run.last_seen = time.end;
   if (queue->waiting < objectives_.lock_queue_sessions) return run.long_since.reset();
   if (!run.long_since) run.long_since = time.end;
   if (look.in_recovery || time.end - run.since < client_wait()) return;
-  Add("locks " + label, {*run.long_since - kReportInterval / 2, time.end},
+  const std::string key = "locks " + label;
+  if (records_.contains(key) && !IsSameTransaction(*queue, std::get<StandingQueue>(records_.at(key).latest.detail)))
+    records_.erase(key);
+  Add(key, {{*run.long_since - kReportInterval / 2, time.end}, *run.long_since},
       {Layer::kLocks, &cause::kLockQueue, label, StandingQueue{*queue, Seconds(time.end - run.since)}});
 }
 
@@ -104,7 +116,7 @@ void BlockedClients::ObserveTrust(const MemberId& id, const std::string& label, 
   if (others_log_in || !Distrusts(entrance, time.end)) return no_login_since_.reset();
   if (!no_login_since_) no_login_since_ = time.end;
   if (time.end - *no_login_since_ < client_wait()) return;
-  Add("certificate", {*no_login_since_, time.end},
+  Add("certificate", {{*no_login_since_, time.end}, *no_login_since_},
       {Layer::kConnections, &cause::kTlsDistrusted, has_write_port_ ? "write port" : label,
        *distrusted_.at(entrance).Last()});
 }
@@ -116,26 +128,37 @@ void BlockedClients::Observe(const MemberId& id, const std::string& label, const
   if (!look.in_recovery) ObserveTrust(id, label, *look.activity, time);
   // The exporter's own new connections succeed if its role may use the reserved ones.
   if (look.activity->slots_exhausted && !look.in_recovery)
-    Add("slots " + label, {time.begin - kReportInterval, time.end},
-        {Layer::kConnections, &cause::kNoSessionLeft, label});
+    Add("slots " + label, {{time.begin - kReportInterval, time.end}, time.end},
+        {Layer::kConnections, &cause::kOnlyReservedLeft, label});
+}
+
+void BlockedClients::ObservePool(const std::string& name, const PoolerLook::Pool& pool, Instant previous_poll,
+                                 PollTime time) {
+  PoolRun& run = pools_.try_emplace(name, PoolRun{pool.last_response, time.end, time.end, {}, time.end}).first->second;
+  if (std::exchange(run.last_response, pool.last_response) != pool.last_response) run.silent_since = time.end;
+  if (std::exchange(run.last_seen, time.end) != previous_poll)
+    run.waiting_since = run.head_since = time.end - kReportInterval / 2;
+
+  const double growth = pool.longest_wait_seconds - std::exchange(run.longest_wait_seconds, pool.longest_wait_seconds);
+  const bool has_new_head = growth < Seconds(time.begin - previous_poll) - kPoolerClockSlackSeconds;
+  // After a standstill, clients also leave the queue because of query_wait_timeout.
+  const bool still_stands = time.end - run.head_since > kStandstill && pool.longest_wait_seconds > Seconds(kStandstill);
+  if (has_new_head && !still_stands) run.head_since = time.end;
+
+  const Instant last_progress = std::min(run.head_since, run.silent_since);
+  if (time.end - last_progress < client_wait()) return;
+  if (records_.contains(name) && records_.at(name).spans.back().end < last_progress) records_.erase(name);
+  const Instant since = std::max(last_progress, run.waiting_since);
+  Add(name, {{since, time.end}, since + kReportInterval / 2},
+      {Layer::kConnections, &cause::kPoolExhausted, name, pool});
 }
 
 void BlockedClients::Observe(const PoolerLook& look, PollTime time) {
   Expire(time.end);
   const Instant previous_poll = poolers_[look.address].end();
   poolers_[look.address].See(look, time.end, kReportHolds);
-  for (auto& pool : look.waiting_pools) {
-    const std::string name = pool.database + "/" + pool.user + " on " + look.address;
-    PoolRun& run = pools_.try_emplace(name, PoolRun{pool.last_response, time.end, time.end, {}}).first->second;
-    if (std::exchange(run.last_response, pool.last_response) != pool.last_response) run.silent_since = time.end;
-    if (std::exchange(run.last_seen, time.end) != previous_poll) run.waiting_since = time.end - kReportInterval / 2;
-    const Blockage blockage{Layer::kConnections, &cause::kPoolExhausted, "pool " + name, pool};
-    const Duration longest_wait = FromSeconds(std::min(pool.longest_wait_seconds, Seconds(kWindow)));
-    if (longest_wait >= client_wait())
-      Add(blockage.who, {time.end - longest_wait, time.end}, blockage);
-    else if (time.end - run.silent_since >= client_wait())
-      Add(blockage.who, {std::max(run.silent_since, run.waiting_since), time.end}, blockage);
-  }
+  for (auto& pool : look.waiting_pools)
+    ObservePool("pool " + pool.database + "/" + pool.user + " on " + look.address, pool, previous_poll, time);
 }
 
 void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
@@ -144,8 +167,15 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
   application_.See(look, time.end, 2 * kOverAfter);
   application_seconds_ = Seconds(time.end - time.begin);
   const Cause* failure = CauseOf(look);
-  if (failure != nullptr && failure != &cause::kApplicationUnverified)
-    Add("application", {since, time.end}, {Layer::kApplication, failure, application_role_, look.error});
+  if (failure == nullptr || failure == &cause::kApplicationUnverified) return;
+  Blockage blockage{Layer::kApplication, failure, application_role_, look.error};
+  // A short check may fall between two reports of the server.
+  if (failure == &cause::kApplicationTimesOut && leader_queue_.Last() &&
+      time.begin - leader_queue_.end() < kReportHolds) {
+    blockage.cause = &cause::kApplicationLockedOut;
+    blockage.detail = StandingQueue{leader_queue_.Last()->second};
+  }
+  Add("application", {{since, time.end}, time.end}, std::move(blockage));
 }
 
 ClientsStatus BlockedClients::Status(Instant now) const {
@@ -154,7 +184,15 @@ ClientsStatus BlockedClients::Status(Instant now) const {
     Duration blocked{};
     for (auto& span : record.spans) blocked += std::max(Duration(), span.end - std::max(span.begin, now - kWindow));
     if (blocked < client_wait() || now - record.spans.back().end > kOverAfter) continue;
-    status.blockages.emplace_back(record.latest).seconds = Seconds(blocked);
+    Blockage& blockage = status.blockages.emplace_back(record.latest);
+    blockage.seconds = Seconds(blocked);
+    blockage.last_seen = record.spans.back().end;
+    auto first = std::prev(record.spans.end());
+    while (first != record.spans.begin() && first->begin - std::prev(first)->end <= kOverAfter) --first;
+    blockage.began = {first->begin - kReportInterval, first->proven};
+    if (blocked < kStandstill) blockage.cause = WhileItMayMove(blockage.cause);
+    if (blockage.cause == &cause::kApplicationLockedOut)
+      status.lock_queues[leader_queue_.Last()->first] = {std::get<StandingQueue>(blockage.detail), blockage.seconds};
   }
   std::ranges::stable_sort(status.blockages, {}, &Blockage::layer);
   for (auto& [id, run] : queues_)

@@ -21,6 +21,11 @@ struct Blockage {
   std::string who = {};
   std::variant<std::string, StandingQueue, PoolerLook::Pool> detail = {};
   double seconds = 0;  // Within BlockedClients::kWindow.
+  // Its latest unbroken stretch began within `began`.
+  PollTime began = {};
+  Instant last_seen = {};
+
+  bool IsOutage() const { return cause->level == FaultLevel::kOutage; }
 };
 
 struct ClientsStatus {
@@ -35,10 +40,13 @@ struct ClientsStatus {
 //
 // Waiting is normal under load, so it counts only without progress: the same transaction stays at the head of a lock
 // queue, or a pool serves no client. That also covers clients that give up after a short timeout and try again. The
-// blocked time adds up within a window, so that a short recovery resets nothing.
+// blocked time adds up within a window, so that a short recovery resets nothing. Progress does: a queue that moves is
+// only a note.
 class BlockedClients {
  public:
   static constexpr Duration kWindow = std::chrono::minutes(3);
+  // A queue that stands for this long is an outage. PostgresClientsBlocked waits as long by default.
+  static constexpr Duration kStandstill = std::chrono::minutes(1);
   static inline const MemberId kWritePort = {};
 
   void Configure(const DataSetOptions& options);
@@ -51,8 +59,11 @@ class BlockedClients {
   ClientsStatus Status(Instant now) const;
 
  private:
+  struct Span : PollTime {
+    Instant proven;  // The first poll that showed it. `begin` is an estimate.
+  };
   struct Record {
-    std::deque<PollTime> spans;  // In order, and without overlap.
+    std::deque<Span> spans;  // In order, and without overlap.
     Blockage latest;
   };
   struct QueueRun {
@@ -63,9 +74,12 @@ class BlockedClients {
   struct PoolRun {
     std::string last_response;
     Instant silent_since, waiting_since, last_seen;
+    Instant head_since;  // The same client has been the first in the queue since.
+    double longest_wait_seconds = 0;
   };
-  void Add(const std::string& key, PollTime span, Blockage blockage);
+  void Add(const std::string& key, Span span, Blockage blockage);
   void ObserveQueue(const MemberId& id, const std::string& label, const SqlLook& look, PollTime time);
+  void ObservePool(const std::string& name, const PoolerLook::Pool& pool, Instant previous_poll, PollTime time);
   void ObserveTrust(const MemberId& id, const std::string& label, const Activity& activity, PollTime time);
   void Expire(Instant now);
   Duration client_wait() const { return FromSeconds(objectives_.client_wait_seconds); }
@@ -74,6 +88,7 @@ class BlockedClients {
   std::string application_role_;
   std::map<std::string, Record> records_;
   std::map<MemberId, QueueRun> queues_;
+  Seen<std::pair<MemberId, LockQueue>> leader_queue_;  // Of any length. The application's check may be all of it.
   std::map<std::string, PoolRun> pools_;
   std::map<std::string, Seen<PoolerLook>> poolers_;
   bool has_write_port_ = false;

@@ -142,7 +142,7 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   Causes causes;
   const auto queue = cluster.clients.lock_queues.find(m.id);
   const bool is_named = std::ranges::any_of(cluster.clients.blockages, [&](auto& blockage) {
-    return blockage.cause == &cause::kLockQueue && blockage.who == m.label;
+    return std::holds_alternative<StandingQueue>(blockage.detail) && m.id == cluster.last_leader;
   });
   if (queue != cluster.clients.lock_queues.end() && queue->second.seconds >= kLongLockWaitSeconds && !is_named)
     causes.push_back({&cause::kLongLockWait, m.label, queue->second});

@@ -118,6 +118,7 @@ struct ClusterSnapshot {
   RoutesStatus routes = {};
   bool write_port_has_worked = false;  // See VerifiedCheck.
   ClientsStatus clients = {};
+  std::optional<Service> client_outages = {};  // Absent if the leader is not monitored.
   std::vector<HaproxyStatus> haproxies = {};
   std::vector<Backend> backends = {};
   std::vector<Diagnosis> outage_causes = {};  // See OutageExplanation.

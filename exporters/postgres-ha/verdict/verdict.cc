@@ -17,7 +17,7 @@ SqlLook PollOfLostAddress() {
 
 }  // namespace
 
-DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(options) {
+DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(options), client_outages_(options) {
   clients_.Configure(options);
   ConfigureChecks(options);
   members_.Configure(std::move(options));
@@ -27,6 +27,7 @@ DataSet::DataSet(DataSetOptions options) : availability_(options), routes_(optio
 void DataSet::Configure(DataSetOptions options) {
   availability_.Configure(options);
   routes_.Configure(options);
+  client_outages_.Configure(options);
   patroni_.KeepOnlySitesOf(options);
   history_.KeepOnlySitesOf(options);
   clients_.Configure(options);
@@ -191,6 +192,11 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
   if (round->opened || round->closed || round->short_failure) PollFaster(end);
   if (round->opened) outage_.Clear();
   if (postgres().open_outage()) outage_.Update(CausesOf(Snapshot(now)));
+  const Service* write_port = routes_.service(RouteKind::kReadWrite);
+  if (postgres().open_outage() || (write_port && write_port->open_outage()))
+    client_outages_.ObserveOtherOutage(end, now);
+  else if (postgres().Summary(now).up == true)
+    client_outages_.Observe(clients_.Status(end).blockages, end, now);
 }
 
 void DataSet::PollFaster(Instant from) {
@@ -235,6 +241,7 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   cluster.clients = clients_.Status(now.at);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
   cluster.write_port_has_worked = write_port_.has_worked();
+  if (!cluster.leads_elsewhere) cluster.client_outages = client_outages_.service();
   cluster.outage_causes = outage_.causes();
   return cluster;
 }
@@ -261,5 +268,6 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
 std::vector<const Service*> DataSet::Services() const {
   std::vector<const Service*> all = routes_.services();
   all.insert(all.begin(), &postgres());
+  all.push_back(&client_outages_.service());
   return all;
 }

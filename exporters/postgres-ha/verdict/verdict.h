@@ -6,7 +6,7 @@
 #include "common/verdict/discovered_servers.h"
 #include "common/verdict/service_verdict.h"
 #include "exporters/postgres-ha/verdict/availability.h"
-#include "exporters/postgres-ha/verdict/clients.h"
+#include "exporters/postgres-ha/verdict/client_outages.h"
 #include "exporters/postgres-ha/verdict/corroboration.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
@@ -22,6 +22,7 @@
 //   WriteChecks       whether new sessions and commits work on a primary
 //   FailoverHistory   which member leads, and what failovers and incidents lost
 //   BlockedClients    whether other clients wait or fail all the same
+//   ClientOutages     for how long they did
 //   Routes            whether the ports that clients use lead to the right server
 //   *Facts            what Patroni, HAProxy and etcd report
 class DataSet final : public ServiceVerdict {
@@ -77,6 +78,7 @@ class DataSet final : public ServiceVerdict {
   Corroborator corroborator_;
   Availability availability_;
   Routes routes_;
+  ClientOutages client_outages_;
   Membership members_;
   DiscoveredServers discovered_;
   WriteChecks write_checks_;

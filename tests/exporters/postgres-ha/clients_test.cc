@@ -97,15 +97,50 @@ TEST(LockQueues, CountAfterFifteenSeconds) {
   EXPECT_EQ(c.Snapshot().clients.blockages.size(), 1u);
 }
 
-TEST(LockQueues, RepeatedQueuesAddUp) {
+TEST(LockQueues, RepeatedQueuesBehindOneTransactionAddUp) {
   Cluster c;
-  c.Play(120, [&](int t) { c.Queue(t % 30 < 22 ? 30 : 0, t / 30); });
+  c.Play(120, [&](int t) { c.Queue(t % 30 < 22 ? 30 : 0); });
   EXPECT_GE(c.most_blocked_seconds, kPagingSeconds);
+}
+
+TEST(ClientOutages, StandingQueueIsOneOutageWithBoundsAlsoAcrossARestart) {
+  for (const int restart_at : {-1, 90, 165}) {
+    SCOPED_TRACE(restart_at);
+    Cluster c;
+    c.Play(250, [&](int t) {
+      if (t == 80) {
+        EXPECT_EQ(c.Page().now.grade, Grade::kDown);
+      }
+      if (t == restart_at) c.Restart();
+      c.Queue(t >= 10 && t < 170 ? 30 : 0);
+    });
+    const auto outages = c.Snapshot().client_outages->outages();
+    ASSERT_EQ(outages.size(), 1u);
+    EXPECT_LE(outages[0].low_seconds, 160);
+    EXPECT_GE(outages[0].high_seconds, 160);
+    EXPECT_NEAR(outages[0].mid_seconds.value(), 160, 5);
+    EXPECT_THAT(c.Snapshot().postgres.outages(), IsEmpty());
+    EXPECT_THAT(c.Page().strips.back().words, HasSubstr("1 outage"));
+  }
+}
+
+TEST(ClientOutages, CheckThatWaitsAloneNamesItsBlocker) {
+  Cluster c;
+  c.Play(70, [&](int t) {
+    c.Queue(t % 5 == 0 ? 0 : 1);
+    if (t % 5 == 0) c.Post("application", "", ApplicationLook{Check::kTimesOut, "statement timeout", true});
+  });
+  EXPECT_THAT(RowOf(c.Page().now, "Why"), HasSubstr("pid 4711 of psql"));
+  EXPECT_THAT(PageOf(*c.set, c.at), HasSubstr("postgres_ha_lock_blocker_pid{"));
+  EXPECT_THAT(c.Alerts(), ElementsAre("PostgresClientsBlocked"));
 }
 
 TEST(LockQueues, OrdinaryWaitsDoNotPage) {
   const std::map<std::string, std::function<void(Cluster&, int)>> cases = {
       {"a hot row", [](Cluster& c, int t) { c.Queue(50, t / 3); }},
+      {"workers that take turns", [](Cluster& c, int t) { c.Queue(7, t / 20); }},
+      {"workers that share a small pool", [](Cluster& c, int t) { c.Pool(t % 20, t / 20); }},
+      {"a long queue that moves", [](Cluster& c, int t) { c.Pool(100 + t % 20, t / 20); }},
       {"a migration of 45 s", [](Cluster& c, int t) { c.Queue(t < 45 ? 30 : 0); }},
       {"a migration that retries with lock_timeout", [](Cluster& c, int t) { c.Queue(t % 8 < 5 ? 30 : 0); }},
       {"a migration that waits alone", [](Cluster& c, int) { c.Queue(1); }}};
@@ -113,6 +148,8 @@ TEST(LockQueues, OrdinaryWaitsDoNotPage) {
     Cluster c;
     c.Play(200, [&](int t) { item.second(c, t); });
     EXPECT_LT(c.most_blocked_seconds, kPagingSeconds) << item.first;
+    EXPECT_THAT(c.Snapshot().client_outages->outages(), IsEmpty()) << item.first;
+    EXPECT_NE(c.Page().now.grade, Grade::kDown) << item.first;
   }
 }
 
@@ -206,7 +243,7 @@ TEST(NewClients, FullServerCountsAlthoughTheExporterHasAReservedConnection) {
   c.leader.activity = Activity{.slots_exhausted = true};
   c.Play(62, [&](int) { c.Post("canary", "pg1", CanaryLook{Answer::kAnswered}); });
   EXPECT_GE(c.most_blocked_seconds, kPagingSeconds);
-  EXPECT_THAT(c.Causes(), ElementsAre(&cause::kNoSessionLeft));
+  EXPECT_THAT(c.Causes(), ElementsAre(&cause::kOnlyReservedLeft));
 }
 
 TEST(NewClients, ExpiredCertificateIsAnOutage) {

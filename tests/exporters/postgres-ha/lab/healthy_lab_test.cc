@@ -188,7 +188,7 @@ TEST_F(HealthyLab, PrometheusTakesItAsOpenMetrics) {
     return std::string(pair.size() == 2 ? pair[1].String().value_or("") : "");
   };
   EXPECT_TRUE(Eventually(15, "Prometheus has the page", [&] {
-    return value("up") == "1" && value("ha_service_up") == "1";
+    return value("up") == "1" && value("min(ha_service_up)") == "1";
   }));
   EXPECT_EQ(value("count(postgres_ha_member_up)"), "3");
 }

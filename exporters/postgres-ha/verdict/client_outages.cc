@@ -1,0 +1,64 @@
+#include "exporters/postgres-ha/verdict/client_outages.h"
+
+#include <algorithm>
+
+namespace {
+
+// A new process needs this long to recognise a blockage that continues.
+constexpr Duration kTimeToRecognise = BlockedClients::kStandstill + std::chrono::seconds(15);
+
+ServiceOptions ClientServiceOptions(const DataSetOptions& options) {
+  const Duration interval = options.sites.front().look_interval;
+  return {.service = "postgres_clients",
+          .scope = options.name,
+          .rto_objective_seconds = options.rto_objective_seconds,
+          .look_interval_seconds = Seconds(interval),
+          .patience_seconds = Seconds(HoldsFor(interval, LongestLookDeadline(options))),
+          .fall = 1,
+          .rise = 1,
+          .has_holder = false,
+          .essence = "service for the application",
+          .outage_runbook = "PostgresClientsBlocked"};
+}
+
+}  // namespace
+
+ClientOutages::ClientOutages(const DataSetOptions& options) : service_(ClientServiceOptions(options)) {}
+
+void ClientOutages::Configure(const DataSetOptions& options) { service_.Configure(ClientServiceOptions(options)); }
+
+void ClientOutages::Observe(const std::vector<Blockage>& blockages, Instant end, const Now& now) {
+  if (!first_round_) first_round_ = end;
+  service_.Looked(end);
+  const auto blockage =
+      std::ranges::find_if(blockages, [&](auto& each) { return each.IsOutage() && each.last_seen > accounted_until_; });
+  if (blockage == blockages.end()) {
+    const bool is_restored = service_.open_outage() && !last_blocked_;
+    if (is_restored && end - *first_round_ < kTimeToRecognise) return;
+    const Attempt served{
+        .result = Result::kOk, .begin = end, .end = end, .likely = last_blocked_.value_or(*first_round_)};
+    if (service_.Attempted(served, now).closed) accounted_until_ = served.likely;
+    return;
+  }
+  if (!service_.open_outage()) {
+    // A blockage is recognised only after a while, so the outage is dated back.
+    const Instant proven = std::max(blockage->began.end, accounted_until_);
+    const Instant served = std::max(blockage->began.begin, accounted_until_);
+    service_.Attempted({.result = Result::kFail,
+                        .begin = proven,
+                        .end = proven,
+                        .last_ok = served < *first_round_ ? Instant::min() : served},
+                       now);
+  }
+  last_blocked_ = std::max(blockage->last_seen, last_blocked_.value_or(Instant()));
+  service_.Attempted({Result::kFail, *last_blocked_, end}, now);
+  std::string why = blockage->who + ": " + std::string(blockage->cause->is);
+  if (auto* queue = std::get_if<StandingQueue>(&blockage->detail); queue != nullptr && queue->pid != 0)
+    why += " (pid " + std::to_string(queue->pid) + " of " + queue->application + ")";
+  service_.Explain(now.Unix(end), why);
+}
+
+void ClientOutages::ObserveOtherOutage(Instant end, const Now& now) {
+  service_.LoseSight(now);
+  accounted_until_ = end;
+}
