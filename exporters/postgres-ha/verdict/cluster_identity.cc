@@ -18,6 +18,11 @@ bool AnyHas(const Members& members, const std::string& identifier) {
 
 bool AllHaveResponded(const Members& members) { return !AnyHas(members, ""); }
 
+bool AnyStalls(const Members& members) {
+  return std::ranges::any_of(members,
+                             [](auto& item) { return !item.second.sql || IsTimeout(item.second.sql->answer); });
+}
+
 }  // namespace
 
 ClusterIdentity::Claim ClusterIdentity::ClaimOf(const std::string& identifier, const Members& members,
@@ -40,7 +45,7 @@ ClusterIdentity::Claim ClusterIdentity::ClaimOf(const std::string& identifier, c
 bool ClusterIdentity::IsContested(const Members& members, const DataSetOptions& options) const {
   if (claim_.source == Source::kPatroni) return false;
   // Standbys whose primary is not among the members may be left over from an upgrade of the other primary.
-  const bool only_standbys = leader_site_.empty() && AllHaveResponded(members);
+  const bool only_standbys = !has_led_ && AllHaveResponded(members);
   return std::any_of(members.begin(), members.end(), [&](auto& item) {
     const std::string& other = item.second.server.system_identifier;
     if (other == identifier_ || other == before_upgrade_ || !item.second.writes.last_writable) return false;
@@ -65,8 +70,14 @@ ClusterIdentity::Change ClusterIdentity::Observe(const MemberId& id, bool was_le
     // The members were replaced, by a reload or while the exporter was stopped.
     const bool abandoned = AllHaveResponded(members) && !AnyHas(members, identifier_) &&
                            claim.source != Source::kNone && claim_.source != Source::kPatroni;
-    if (!identifier_.empty() && member.Writable() && belongs && on_leader_site && !has_primary) {
+    const bool refutes_upgrade = upgrade_is_guess_ && reported == before_upgrade_ && member.Writable() &&
+                                 ClaimOf(identifier_, members, options).source < Source::kStandby;
+    if (refutes_upgrade) {
+      change = Change::kCorrection;
+      identifier_ = std::exchange(before_upgrade_, "");
+    } else if (!identifier_.empty() && member.Writable() && belongs && on_leader_site && !has_primary) {
       change = Change::kUpgrade;
+      upgrade_is_guess_ = AnyStalls(members);
       before_upgrade_ = std::exchange(identifier_, reported);
     } else if (abandoned || (claim.source != Source::kNone && claim > claim_ && reported != before_upgrade_)) {
       change = Change::kCorrection;

@@ -49,6 +49,7 @@ class ClusterIdentity {
   std::string identifier_;
   Claim claim_;
   bool contested_ = false;
+  bool upgrade_is_guess_ = false;  // The old leader may only have stalled.
   bool has_led_ = false;
   std::string before_upgrade_;    // Members that are not upgraded yet still have this identifier.
   std::string leader_site_;       // The site on which the identifier was last writable.
