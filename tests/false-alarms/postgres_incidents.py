@@ -10,15 +10,14 @@ from rig.waiting import http, repeat, until
 from scene import Scene, setup
 
 BLOCKED = "PostgresClientsBlocked"
-SOON = {"postgres:blocked_clients_seconds": 20}  # Only for set-ups that must page. The others have the default.
 APPLICATION = {"user": "app", "password": PASSWORD, "database": "postgres", "statement": "select * from writes limit 1"}
 INSERT = "insert into writes values (0)"
 
 
-def watch(scene: Scene, *servers: Postgres, client: Optional[Settings] = None, soon: bool = True, **keys: Any) -> None:
+def watch(scene: Scene, *servers: Postgres, client: Optional[Settings] = None, **keys: Any) -> None:
     """Watches the servers, with a client that connects for each write. `keys` go into the cluster's entry."""
     config = postgres_config(members_entry(*servers, query_timeout="2s", **keys))
-    scene.watch("postgres-ha", config, servers[0].writer(persistent=False, **client or {}), thresholds=SOON if soon else {})
+    scene.watch("postgres-ha", config, servers[0].writer(persistent=False, **client or {}))
     if "application" in keys:
         until("the application's check succeeds", lambda: scene.exporter.scrape().get("postgres_ha_application_up") == 1)
 
@@ -104,7 +103,7 @@ def pg_incident_lock_with_timeouts(scene: Scene) -> None:
 @setup(up=1, seconds=100)
 def pg_healthy_locks(scene: Scene) -> None:
     """Workers wait for an advisory lock and a hot row, an index is built, and a migration blocks for 25 s."""
-    server = single(scene, soon=False)
+    server = single(scene)
     server.sql("create table counter as select 0 as n", "create table other (n int)", "grant all on counter to app")
     hold_sessions(server.address, 1, "select pg_advisory_lock(1)")
     hold_sessions(server.address, 1, "begin; insert into other values (1)")
@@ -113,6 +112,22 @@ def pg_healthy_locks(scene: Scene) -> None:
     clients(server, 10, "update counter set n = n + 1; select pg_sleep(0.5)")
     clients(server, 8, INSERT, "select pg_sleep(2)")
     server.sql("begin", "lock writes", "select pg_sleep(25)", "commit")
+
+
+@setup(pages=BLOCKED, cause="application", says="of migration, idle in transaction", up=1, served=False)
+def pg_incident_application_locked_out(scene: Scene) -> None:
+    """A migration holds the application's table, and fewer sessions wait than make a queue."""
+    server = single(scene, application=APPLICATION)
+    hold_sessions(server.address, 1, "begin; lock writes", application_name="migration")
+
+
+@setup(up=1, quiet="PostgresNeedsAttention PostgresOldTransaction")
+def pg_healthy_batch_workers(scene: Scene) -> None:
+    """Jobs take 20 s each. Eight workers queue for a row, and four share a pool of two."""
+    server = pooled(scene, 2, application=APPLICATION)
+    server.sql("create table jobs as select 0 as done", "grant all on jobs to app")
+    clients(server, 8, "update jobs set done = done + 1; select pg_sleep(20)")
+    clients(server, 4, "select pg_sleep(20)", user="visitor", port=POOLER_PORT)
 
 
 # Pools and connections
@@ -138,14 +153,14 @@ def pg_incident_pooler_cannot_log_in(scene: Scene) -> None:
 @setup(up=1, seconds=90)
 def pg_healthy_busy_pool(scene: Scene) -> None:
     """Clients always wait in PgBouncer, but each only for about a second."""
-    server = pooled(scene, 3, soon=False, application=APPLICATION)
+    server = pooled(scene, 3, application=APPLICATION)
     clients(server, 12, "select pg_sleep(0.3)", port=POOLER_PORT)
 
 
 @setup(up=1, seconds=70)
 def pg_healthy_connection_storm(scene: Scene) -> None:
     """Eighty clients connect at once, three times, and stay below max_connections."""
-    server = single(scene, soon=False)
+    server = single(scene)
     for _ in range(3):
         for _ in range(80):
             sql_in_background(server.address, "select pg_sleep(3)", user="visitor")
@@ -239,6 +254,19 @@ def pg_incident_etcd_full(scene: Scene) -> None:
     repeat(lambda: http(f"http://{store.address}:2379/v3/kv/put", "POST", {"key": "a2V5", "value": "QUFB" * 30000}), seconds=20)
 
 
+@setup(warns="PostgresFailover", cause="demoted", says="store was failing", up=1, seconds=90)
+def pg_incident_leader_loses_store(scene: Scene) -> None:
+    """The leader cannot reach etcd, so Patroni shuts it down cleanly."""
+    leader, standby = scene.machines("db1 db2", "postgres")
+    store = scene.machine("store")
+    cluster = Cluster([leader, standby], store=[store])
+    cluster.start()
+    scene.watch("postgres-ha", postgres_config(cluster.exporter_entry()), cluster.client())
+    leader.drop(f"to {store.address}")
+    until("the standby leads", lambda: sql(standby.address, "select not pg_is_in_recovery()")[0][0])
+    leader.stop_dropping(f"to {store.address}")
+
+
 @setup(pages="PostgresNoLeader", cause="too_far_behind", says="it is too far behind", up=0, served=False, seconds=150)
 def pg_incident_only_standby_too_far_behind(scene: Scene) -> None:
     """The only standby lacks more than maximum_lag_on_failover when the leader dies."""
@@ -265,6 +293,13 @@ def pg_incident_replay_blocked(scene: Scene) -> None:
     leader, standby = pair(scene, {"max_standby_streaming_delay": -1})
     hold_sessions(standby.address, 1, "begin; select from writes")
     leader.sql("truncate writes")
+
+
+@setup(warns="PostgresNeedsAttention", cause="replay_paused", up=1)
+def pg_healthy_replay_paused(scene: Scene) -> None:
+    """A nightly dump pauses replay on the standby."""
+    _, standby = pair(scene)
+    standby.sql("select pg_wal_replay_pause()")
 
 
 @setup(pages="PostgresReplicationLag", says="not connected to its upstream", up=1)
