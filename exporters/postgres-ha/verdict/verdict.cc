@@ -192,6 +192,10 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
   if (round->opened || round->closed || round->short_failure) PollFaster(end);
   if (round->opened) outage_.Clear();
   if (postgres().open_outage()) outage_.Update(CausesOf(Snapshot(now)));
+  if (postgres().open_outage() && !outage_.causes().empty()) {
+    const Diagnosis& first = outage_.causes().front();
+    availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.cause->is));
+  }
   const Service* write_port = routes_.service(RouteKind::kReadWrite);
   if (postgres().open_outage() || (write_port && write_port->open_outage()))
     client_outages_.ObserveOtherOutage(end, now);

@@ -477,6 +477,12 @@ TEST(NamedCauses, ShutdownDuringAFailureOfTheStoreIsNoSwitchover) {
   }
 }
 
+TEST(NamedCauses, FinishedOutageKeepsItsCause) {
+  Cluster c;
+  c.Play(6, [&](int t) { c.leader.read_only = t == 2 || t == 3; });
+  EXPECT_EQ(c.set->postgres().outages().at(0).cause, "pg1: default_transaction_read_only is on");
+}
+
 TEST(NamedCauses, OutageNamesWhyTheStandbyIsNotPromoted) {
   Cluster c;
   PatroniLook list;
