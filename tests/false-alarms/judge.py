@@ -3,6 +3,9 @@ from dataclasses import dataclass, field
 from typing import Optional, Union
 
 ANY = "any"
+# The worst comes last.
+GRADES = ("good", "warn", "unknown", "down")
+LEVELS = ("note", "defect", "danger", "outage")
 
 
 @dataclass(frozen=True)
@@ -24,10 +27,25 @@ class Alert:
     priority: str
     is_firing: bool
     text: str = ""
+    is_ending: bool = False  # Its condition has ended, and only keep_firing_for holds it.
 
     @property
     def pages(self) -> bool:
         return self.priority in ("P0", "P1")
+
+
+@dataclass(frozen=True)
+class Status:
+    """An exporter's judgement: the worst grade on its status page, and the worst level of its causes."""
+    grade: str = "good"
+    level: str = "note"
+
+    @property
+    def needs_page(self) -> bool:
+        return self.grade == "down" or self.level in ("danger", "outage")
+
+    def __str__(self) -> str:
+        return self.grade if self.level == "note" else f"{self.grade} ({self.level})"
 
 
 @dataclass
@@ -38,6 +56,10 @@ class Seen:
     up: Optional[float] = None
     served: Optional[bool] = None  # It is None without a client.
     client_error: str = ""
+    status: Status = Status()
+    would_survive: bool = True  # The status page has no doubt about the next failure.
+    restarted: Optional[Status] = None  # Of an exporter that was killed before the fault, and has returned with its state.
+    newcomer: Optional[Status] = None  # Of an exporter that started during the fault, without state.
 
 
 def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]:

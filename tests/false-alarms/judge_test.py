@@ -2,7 +2,8 @@
 """Checks that the false-alarm suite recognises each kind of wrong result."""
 import unittest
 
-from judge import Alert, Expected, Seen, faults
+from judge import Alert, Expected, Seen, Status, faults
+from properties import violations
 
 PENDING = Alert("Down", "P0", is_firing=False, text="the pool is full")
 WARNING = Alert("Late", "P2", is_firing=True)
@@ -41,6 +42,31 @@ class Judge(unittest.TestCase):
     def test_the_client_must_confirm_the_set_up(self):
         self.assertEqual(faults(Expected(served=False), Seen(served=True)), ["THE CLIENT IS SERVED"])
         self.assertEqual(faults(Expected(), Seen(served=False, client_error="refused")), ["THE CLIENT FAILS: refused"])
+
+
+class Properties(unittest.TestCase):
+    def test_each_level_agrees_only_with_its_priorities(self):
+        agreeing = {Status(): {"P3"}, Status("warn", "defect"): {"P2"}, Status("warn", "danger"): {"P1"},
+                    Status("unknown", "danger"): {"P1"}, Status("down", "outage"): {"P0", "P1"}}
+        for status, priorities in agreeing.items():
+            for priority in ("P0", "P1", "P2", "P3"):
+                found = violations("any", Seen([Alert("Some", priority, False)], status=status))
+                self.assertEqual(not found, priority in priorities, (status, priority, found))
+
+    def test_events_and_ending_alerts_agree_with_a_good_status(self):
+        alerts = [Alert("PostgresDataLost", "P1", True), Alert("Down", "P0", True, is_ending=True)]
+        self.assertEqual(violations("any", Seen(alerts)), [])
+
+    def test_a_restart_must_not_change_the_judgement(self):
+        down = Status("down", "outage")
+        self.assertEqual(violations("any", Seen([PENDING], status=down, restarted=down)), [])
+        self.assertEqual(violations("any", Seen([PENDING], status=down, restarted=Status("unknown"))),
+                         ["FORGETS: down (outage), but unknown after a restart"])
+
+    def test_a_new_exporter_may_know_less_but_not_overlook_the_fault(self):
+        self.assertEqual(violations("any", Seen([PENDING], status=Status("down"), newcomer=Status("unknown"))), [])
+        self.assertEqual(violations("any", Seen([PENDING], status=Status("down"), newcomer=Status())),
+                         ["OVERLOOKS: down, but good after a first start"])
 
 
 if __name__ == "__main__":

@@ -1,11 +1,15 @@
 """Plays one set-up in a network of its own: servers, an exporter, a Prometheus with the rules, a client, and a fault."""
+import functools
 import importlib
+import json
+import signal
 import tempfile
 import time
 from dataclasses import dataclass
 from typing import Any, Callable, Mapping, Optional
 
 import judge
+import properties
 from rig.client import Client
 from rig.exporter import Config, Exporter
 from rig.host import Host
@@ -22,8 +26,28 @@ LONGEST_FOR_SECONDS = 1800
 SLOWEST_RULES_SECONDS = 65  # It spans an evaluation of every group.
 
 
+def reports_of(exporter: Exporter) -> list[dict[str, Any]]:
+    return json.loads(exporter.get("/report"))["reports"]
+
+
+def status_of(exporter: Exporter) -> judge.Status:
+    levels = [labels["level"] for labels, _ in exporter.scrape().all("ha_cause_level_info")]
+    grades = [report["now"]["grade"] for report in reports_of(exporter)]
+    return judge.Status(max(grades, key=judge.GRADES.index, default="unknown"), max(levels, key=judge.LEVELS.index, default="note"))
+
+
+def sees_service_up(exporter: Exporter) -> bool:
+    page = exporter.scrape()
+    if exporter.kind == "site-probe" and not page.all("ha_service_up", service="site"):  # It has only checks.
+        return any(value for _, value in page.all("site_check_up"))
+    return page.get("ha_service_up", **SERVICES[exporter.kind]) == 1
+
+
 class Scene:
-    def __init__(self, network: Network) -> None:
+    def __init__(self, network: Network, checks_memory: bool = False) -> None:
+        self.checks_memory = checks_memory
+        self.restarted: Optional[Exporter] = None  # Prometheus scrapes neither this exporter nor the newcomer.
+        self.newcomer: Optional[Exporter] = None
         self.network = network
         self.observer = network.observer
         self.client: Optional[Client] = None  # A set-up may also set it after the fault.
@@ -46,15 +70,30 @@ class Scene:
         sentinel-rules.
         """
         self.client = client
-        self.exporter = Exporter(on or self.observer, f"{self.network.build}/{kind}-exporter", config, **options)
+        self._start_exporter = functools.partial(Exporter, on or self.observer, f"{self.network.build}/{kind}-exporter", **options)
+        self._has_config = config is not None
+        self.exporter = self._start_exporter(config)
+        if self.checks_memory:
+            self.restarted = self._start_exporter(config, port=None)
         rules = write_rules(self.observer, thresholds or {})
         self.prometheus = Prometheus(self.observer, watching([self.exporter], rules, scrape_seconds))
-        if not healthy:
-            return
-        until("the exporter reports the service as up", self._is_up, 60)
-        until("Prometheus scrapes the exporter", lambda: self.prometheus.query("up == 1"), 60 + scrape_seconds, pause=1)
-        if client:
+        if healthy:
+            until("the exporters report the service as up",
+                  lambda: all(map(sees_service_up, filter(None, (self.exporter, self.restarted)))), 60)
+            until("Prometheus scrapes the exporter", lambda: self.prometheus.query("up == 1"), 60 + scrape_seconds, pause=1)
+        if healthy and client:
             until("the client is served before the fault", lambda: client.is_steady(2), 60)
+        if self.restarted:
+            self.restarted.host.send_signal(self.restarted.service, signal.SIGKILL)
+            self.restarted.stop()
+
+    def start_further_exporters(self) -> None:
+        """They get the present configuration, which the set-up may have changed."""
+        config = self.exporter.host.read(self.exporter.service + ".yml") if self._has_config else None
+        if config:
+            self.restarted.write_config(config)
+        self.restarted.start()
+        self.newcomer = self._start_exporter(config, port=None)
 
     def await_scrapes(self, count: int) -> None:
         """Waits for the history that some rules need from before a fault."""
@@ -64,11 +103,16 @@ class Scene:
         page = self.exporter.scrape()
         states = [value for _, value in page.all("ha_service_up", **SERVICES[self.exporter.kind])]
         alerts = [judge.Alert(each["labels"]["alertname"], each["labels"]["priority"], each["state"] == "firing",
-                              " ".join(each["annotations"].get(key, "") for key in ("summary", "description")))
+                              " ".join(each["annotations"].get(key, "") for key in ("summary", "description")),
+                              is_ending="keepFiringSince" in each)
                   for each in self.prometheus.alerts()]
         paged = self.prometheus.query('last_over_time(ALERTS{alertstate="firing",priority=~"P0|P1"}[2h])')
         seen = judge.Seen(alerts, {series["metric"]["alertname"] for series in paged},
                           {labels["cause"] for labels, _ in page.all("ha_cause_info")}, min(states, default=None))
+        seen.status = status_of(self.exporter)
+        seen.would_survive = all(report["next"]["survival"] in ("yes", "not_judged") for report in reports_of(self.exporter))
+        if self.newcomer:
+            seen.restarted, seen.newcomer = status_of(self.restarted), status_of(self.newcomer)
         if self.client:
             # A client that hangs, or fails in a tenth of its requests, is not served.
             since = time.monotonic() - CLIENT_WINDOW_SECONDS
@@ -76,12 +120,6 @@ class Scene:
             seen.served = not hangs and self.client.successes(since) > 9 * self.client.failures(since)
             seen.client_error = self.client.last_error or "it hangs"
         return seen
-
-    def _is_up(self) -> bool:
-        page = self.exporter.scrape()
-        if self.exporter.kind == "site-probe" and not page.all("ha_service_up", service="site"):  # It has only checks.
-            return any(value for _, value in page.all("site_check_up"))
-        return page.get("ha_service_up", **SERVICES[self.exporter.kind]) == 1
 
 
 @dataclass(frozen=True)
@@ -132,13 +170,15 @@ class Timing:
     must_fire: bool
 
 
-def play(network: Network, module: str, name: str, timing: Timing) -> tuple[judge.Seen, float]:
+def play(network: Network, module: str, name: str, timing: Timing, checks_memory: bool) -> tuple[judge.Seen, float]:
     """Returns the last observation, and its time since the fault."""
     importlib.import_module(module)
     chosen = SETUPS[name]
     tempfile.tempdir = network.observer.directory  # The files of a lab then vanish with the network.
-    scene = Scene(network)
+    scene = Scene(network, checks_memory)
     chosen.play(scene)
+    if checks_memory:
+        scene.start_further_exporters()
     began = right_since = time.monotonic()
     end = began + (chosen.seconds if timing.seconds is None else timing.seconds)
     ends_early = timing.quick and (chosen.expected.pages or chosen.expected.warns)
@@ -151,9 +191,13 @@ def play(network: Network, module: str, name: str, timing: Timing) -> tuple[judg
         awaits_firing = is_right and judge.faults(chosen.expected, seen, timing.must_fire) and now < end + LONGEST_FOR_SECONDS
         # Rules that ran before the first scrape have missed the exporter, until their next evaluation.
         predates_scrape = now < began + SLOWEST_RULES_SECONDS and any(each.name.endswith("NoExporter") for each in seen.alerts)
-        if not awaits_firing and not predates_scrape and (now >= end or (ends_early and now - right_since >= QUICK_HOLD_SECONDS)):
+        # The rules and the further exporters follow the status with a delay.
+        is_settling = is_right and properties.violations(name, seen) and now < end + SLOWEST_RULES_SECONDS
+        is_due = now >= end or (ends_early and now - right_since >= QUICK_HOLD_SECONDS)
+        if is_due and not (awaits_firing or predates_scrape or is_settling):
             break
         time.sleep(4 if ends_early or now >= end else end - now)
     network.observer.write("metrics.log", scene.exporter.get())
+    network.observer.write("report.log", scene.exporter.get("/report"))
     network.observer.write("alerts.log", "".join(f"{alert}\n" for alert in seen.alerts))
     return seen, now - began

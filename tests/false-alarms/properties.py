@@ -1,0 +1,58 @@
+"""The properties that hold in every set-up, and all exceptions to them.
+
+Agreement: the status and the alerts have the same level.
+Memory: an exporter that restarts with its state reaches the judgement of one that kept running. One without state may know
+less, but does not call a faulty service healthy.
+"""
+import re
+
+from judge import Seen, Status
+
+# Alerts that may be more urgent than the status.
+ALERTS_BEYOND_THE_STATUS = {
+    r".+(Failover|FailoverAborted|RtoMissed|DataLost|WritesLost|Restarted)": "It reports an event that is over.",
+    r".+ReloadFailed|Exporter.+|ServiceNameConflict|ConfigurationUnmatched": "It is about the installation, not the service.",
+    r"ServerCertificateExpiring": "Its threshold is a setting of the rules.",
+}
+# P0 alerts that need a status other than good, but not a red one.
+P0_WITHOUT_OUTAGE = {"SiteDown": "It lasts until the failed site is back, although another site serves the clients."}
+# Set-ups in which a property does not hold.
+AGREEMENT_EXCEPTIONS: dict[str, str] = {}
+RESTART_EXCEPTIONS: dict[str, str] = {}
+FIRST_START_EXCEPTIONS: dict[str, str] = {}
+
+
+def disagreements(seen: Seen) -> list[str]:
+    """A pending alert counts as one that fires. One that only keeps firing after its condition has ended is ignored."""
+    status = seen.status
+    alerts = [alert for alert in seen.alerts if (alert.pages or alert.priority == "P2") and not alert.is_ending]
+    found = set()
+    if status.needs_page and not any(alert.pages for alert in alerts):
+        found.add("no page")
+    elif status.grade != "good" and not alerts:
+        found.add("no alert")
+    for alert in alerts:
+        if any(re.fullmatch(pattern, alert.name) for pattern in ALERTS_BEYOND_THE_STATUS):
+            continue
+        if alert.priority == "P0" and alert.name not in P0_WITHOUT_OUTAGE:
+            agrees = status.grade == "down"
+        elif alert.pages:
+            agrees = status.grade != "good" and (status.needs_page or status.grade == "unknown")
+        else:
+            agrees = status.grade != "good" or not seen.would_survive
+        if not agrees:
+            found.add(f"{alert.priority} {alert.name}")
+    return [f"DISAGREES: {status}, but {what}" for what in sorted(found)]
+
+
+def overlooks_fault(newcomer: Status, status: Status) -> bool:
+    return newcomer.grade == "good" and status.grade in ("warn", "down")
+
+
+def violations(setup: str, seen: Seen) -> list[str]:
+    found = [] if setup in AGREEMENT_EXCEPTIONS else disagreements(seen)
+    if seen.restarted and seen.restarted != seen.status and setup not in RESTART_EXCEPTIONS:
+        found.append(f"FORGETS: {seen.status}, but {seen.restarted} after a restart")
+    if seen.newcomer and overlooks_fault(seen.newcomer, seen.status) and setup not in FIRST_START_EXCEPTIONS:
+        found.append(f"OVERLOOKS: {seen.status}, but good after a first start")
+    return found
