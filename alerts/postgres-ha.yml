@@ -1663,25 +1663,32 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # In each case the exporter does not deliver what is configured. The value is 0 for a rejected configuration, and
-      # negative for internal errors.
       - alert: PostgresReloadFailed
         expr: >-
+          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
+          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
+          description: The exporter keeps running with the old configuration. Its log names file, line and key.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReloadFailed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterInternalErrors
+        expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
-            or (
-              0
-              - (
-                sum by (namespace, env, environment, team, job, instance) (
-                  increase(sentinel_exporter_internal_errors_total[5m])
-                ) > 0
-              )
-            )
-            or (
-              sum by (namespace, env, environment, team, job, instance) (
-                increase(sentinel_exporter_collector_samples_dropped_total[5m])
-              ) > 0
-            )
+            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
+            > 0
           )
           and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
         for: 1m
@@ -1692,14 +1699,36 @@ groups:
           component: postgres
           site: all
         annotations:
-          summary: >-
-            {{ $labels.instance }}: the exporter {{ if eq $value 0.0 }}rejected its new configuration{{ else if lt $value 0.0
-            }}has internal errors{{ else }}drops samples that exceed its limit{{ end }}
+          summary: "{{ $labels.instance }}: the exporter has internal errors"
           description: >-
-            The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-            key. Dropped samples and internal errors can hide a problem: its status page has the details.
+            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReloadFailed.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterSamplesDropped
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (
+              increase(sentinel_exporter_collector_samples_dropped_total[5m])
+            ) > 0
+          )
+          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
+          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
@@ -1806,38 +1835,6 @@ groups:
             )
           )
 
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
-                (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
-                      (
-                        postgres_ha_last_incident_timestamp_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or postgres_ha_last_incident_timestamp_seconds
-                    )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
-            )
-          )
-
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
       # postgres:event_window_seconds = 3600.
       - alert: PostgresFailover
@@ -1885,6 +1882,41 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+          )
+
       # Thresholds: postgres:repeated_crashes = 3.
       - alert: PostgresLeaderCrashing
         expr: postgres:crashes:increase1h >= 3
@@ -1906,9 +1938,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:last_outage_low_seconds

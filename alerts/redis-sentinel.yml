@@ -1351,25 +1351,37 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # In each case the exporter does not deliver what is configured. The value is 0 for a rejected configuration, and
-      # negative for internal errors.
       - alert: RedisReloadFailed
         expr: >-
+          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
+          and on (namespace, env, environment, team, job, instance) (
+            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
+          description: The exporter keeps running with the old configuration. Its log names file, line and key.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReloadFailed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
+      - alert: ExporterInternalErrors
+        expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
-            or (
-              0
-              - (
-                sum by (namespace, env, environment, team, job, instance) (
-                  increase(sentinel_exporter_internal_errors_total[5m])
-                ) > 0
-              )
-            )
-            or (
-              sum by (namespace, env, environment, team, job, instance) (
-                increase(sentinel_exporter_collector_samples_dropped_total[5m])
-              ) > 0
-            )
+            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
+            > 0
           )
           and on (namespace, env, environment, team, job, instance) (
             redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
@@ -1382,22 +1394,43 @@ groups:
           component: redis
           site: all
         annotations:
-          summary: >-
-            {{ $labels.instance }}: the exporter {{ if eq $value 0.0 }}rejected its new configuration{{ else if lt $value 0.0
-            }}has internal errors{{ else }}drops samples that exceed its limit{{ end }}
+          summary: "{{ $labels.instance }}: the exporter has internal errors"
           description: >-
-            The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-            key. Dropped samples and internal errors can hide a problem: its status page has the details.
+            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReloadFailed.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
+      - alert: ExporterSamplesDropped
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (
+              increase(sentinel_exporter_collector_samples_dropped_total[5m])
+            ) > 0
+          )
+          and on (namespace, env, environment, team, job, instance) (
+            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
+          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (

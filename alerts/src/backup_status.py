@@ -1,5 +1,6 @@
 """The rules of alerts/backup-status.yml."""
-from common import (certificate_expiring, freshness, labels_renamed, name_conflict, needs_attention, no_exporter, reload_failed)
+from common import (certificate_expiring, exporter_faults, freshness, labels_renamed, name_conflict, needs_attention,
+                    no_exporter)
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
@@ -229,7 +230,7 @@ RULES: list[Rule] = [
     freshness("backup"),
     *needs_attention(FILE, "Backup", "backup"),
 
-    reload_failed("Backup", MARKER),
+    *exporter_faults("Backup", MARKER),
     *certificate_expiring("backup", MARKER),
 
     labels_renamed(FILE, {

@@ -139,25 +139,23 @@ def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
         dashboard=OVERVIEW)
 
 
-def reload_failed(begin: str, marker: str) -> Alert:
-    return alert(
-        f"{begin}ReloadFailed", P2, for_="1m",
-        why="""
-            In each case the exporter does not deliver what is configured. The value is 0 for a rejected configuration, and
-            negative for internal errors.""",
-        expr=f"""
-            (
-              max by (job, instance) (sentinel_exporter_config_last_reload_successful) == 0
-              or 0 - (sum by (job, instance) (increase(sentinel_exporter_internal_errors_total[5m])) > 0)
-              or sum by (job, instance) (increase(sentinel_exporter_collector_samples_dropped_total[5m])) > 0
-            ) and on (job, instance) ({marker})""",
-        summary="""
-            {{ $labels.instance }}: the exporter {{ if eq $value 0.0 }}rejected its new configuration{{ else if lt $value 0.0
-            }}has internal errors{{ else }}drops samples that exceed its limit{{ end }}""",
-        description="""
-            The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-            key. Dropped samples and internal errors can hide a problem: its status page has the details.""",
-        dashboard=OVERVIEW)
+def exporter_faults(begin: str, marker: str) -> list[Rule]:
+    """The exporter runs, but does not deliver what is configured."""
+    def ticket(name: str, condition: str, summary: str, description: str) -> Alert:
+        return alert(name, P2, for_="1m", expr=f"{condition} and on (job, instance) ({marker})",
+                     summary="{{ $labels.instance }}: the exporter " + summary, description=description, dashboard=OVERVIEW)
+
+    return [
+        ticket(f"{begin}ReloadFailed", "max by (job, instance) (sentinel_exporter_config_last_reload_successful) == 0",
+               "rejected its new configuration",
+               "The exporter keeps running with the old configuration. Its log names file, line and key."),
+        ticket("ExporterInternalErrors", "sum by (job, instance) (increase(sentinel_exporter_internal_errors_total[5m])) > 0",
+               "has internal errors",
+               "A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details."),
+        ticket("ExporterSamplesDropped",
+               "sum by (job, instance) (increase(sentinel_exporter_collector_samples_dropped_total[5m])) > 0",
+               "drops samples that exceed its limit",
+               "Alerts that need the dropped series cannot fire. The exporter's status page names their source.")]
 
 
 def certificate_expiring(prefix: str, marker: str) -> list[Rule]:

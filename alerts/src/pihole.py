@@ -1,6 +1,6 @@
 """The rules of alerts/pihole.yml."""
-from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage, needs_attention,
-                    no_exporter, reload_failed, rto_missed)
+from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed, last_outage,
+                    needs_attention, no_exporter, rto_missed)
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
@@ -291,7 +291,7 @@ RULES: list[Rule] = [
 
     *needs_attention(FILE, "Pihole", "pihole"),
 
-    reload_failed("Pihole", MARKER),
+    *exporter_faults("Pihole", MARKER),
     *certificate_expiring("pihole", MARKER),
 
     labels_renamed(FILE, {

@@ -1,7 +1,7 @@
 """The rules of alerts/postgres-ha.yml."""
-from common import (AT, causes, certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage,
-                    name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, reload_failed, rto_missed,
-                    weakened, with_failed_machine, young_exporters)
+from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
+                    last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
+                    with_failed_machine, young_exporters)
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
                   record, threshold)
 
@@ -934,7 +934,7 @@ RULES: list[Rule] = [
 
     *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened"),
 
-    reload_failed("Postgres", MARKER),
+    *exporter_faults("Postgres", MARKER),
     *certificate_expiring("postgres", MARKER),
 
     labels_renamed(FILE, {

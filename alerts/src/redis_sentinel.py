@@ -1,9 +1,9 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
-from common import (AT, causes, certificate_expiring, event_window, exporter_down, freshness, labels_renamed, last_outage,
-                    name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, reload_failed, rto_missed,
-                    weakened, with_failed_machine, young_exporters)
+from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
+                    last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
+                    with_failed_machine, young_exporters)
 from rule import FAILOVER, HEALTH, OVERVIEW, P0, P1, P2, Alert, Rule, RuleFile, alert, define, in_words, record, threshold
 
 FILE = RuleFile(
@@ -652,7 +652,7 @@ RULES: list[Rule] = [
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened"),
 
-    reload_failed("Redis", MARKER),
+    *exporter_faults("Redis", MARKER),
     *certificate_expiring("redis", MARKER),
 
     labels_renamed(FILE, {

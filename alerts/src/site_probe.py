@@ -1,6 +1,6 @@
 """The rules of alerts/site-probe.yml."""
-from common import (certificate_expiring, event_window, exporter_down, freshness, labels_renamed, name_conflict,
-                    needs_attention, no_exporter, nothing_shared, reload_failed, reported_outage)
+from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
+                    name_conflict, needs_attention, no_exporter, nothing_shared, reported_outage)
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -590,7 +590,7 @@ RULES: list[Rule] = [
 
     *needs_attention(FILE, "Site", "target_site"),
 
-    reload_failed("Site", MARKER),
+    *exporter_faults("Site", MARKER),
     *certificate_expiring("site", MARKER),
 
     labels_renamed(FILE, {

@@ -57,9 +57,7 @@ BackupPlaceUnreadable:
   description: It is unknown which backups exist there. They may be intact.
 BackupReloadFailed:
   dashboard: sentinel-ha-overview
-  description: >-
-    The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-    key. Dropped samples and internal errors can hide a problem: its status page has the details.
+  description: The exporter keeps running with the old configuration. Its log names file, line and key.
 BackupRetention:
   dashboard: sentinel-component-health
   description: >-
@@ -212,9 +210,7 @@ PiholeNobodyLooking:
     exporter's status page shows the reason.
 PiholeReloadFailed:
   dashboard: sentinel-ha-overview
-  description: >-
-    The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-    key. Dropped samples and internal errors can hide a problem: its status page has the details.
+  description: The exporter keeps running with the old configuration. Its log names file, line and key.
 PiholeRtoMissed:
   dashboard: sentinel-failover
   description: >-
@@ -368,9 +364,7 @@ PostgresReadRouteDown:
     check for a missing standby first, then check HAProxy.
 PostgresReloadFailed:
   dashboard: sentinel-ha-overview
-  description: >-
-    The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-    key. Dropped samples and internal errors can hide a problem: its status page has the details.
+  description: The exporter keeps running with the old configuration. Its log names file, line and key.
 PostgresReplicationLag:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
 PostgresRpoAtRisk:
@@ -572,9 +566,7 @@ RedisReadOnlyErrors:
     address. Restart or reconfigure them.
 RedisReloadFailed:
   dashboard: sentinel-ha-overview
-  description: >-
-    The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-    key. Dropped samples and internal errors can hide a problem: its status page has the details.
+  description: The exporter keeps running with the old configuration. Its log names file, line and key.
 RedisReplicaListWrong:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -726,9 +718,7 @@ SiteProviderCheckMisleads:
     users are sent there, and let the provider check the URL that users need.
 SiteReloadFailed:
   dashboard: sentinel-ha-overview
-  description: >-
-    The exporter keeps running. After a rejected configuration it uses the old one, and its log names file, line and
-    key. Dropped samples and internal errors can hide a problem: its status page has the details.
+  description: The exporter keeps running with the old configuration. Its log names file, line and key.
 SiteRequestsFail:
   dashboard: sentinel-failover
   description: >-
@@ -782,6 +772,9 @@ SitesDown:
     together, check what they share: a deployment, a certificate, the database.
 
 # ---- Several rule files
+ExporterInternalErrors:
+  dashboard: sentinel-ha-overview
+  description: A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
 ExporterLabelsRenamed:
   dashboard: sentinel-ha-overview
   description: >-
@@ -790,6 +783,9 @@ ExporterLabelsRenamed:
     `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the target's
     labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that has become
     `exported_*` to that regex.
+ExporterSamplesDropped:
+  dashboard: sentinel-ha-overview
+  description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
 ServerCertificateExpiring:
   dashboard: sentinel-component-health
   description: >-

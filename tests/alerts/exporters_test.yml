@@ -42,7 +42,8 @@ tests:
             exp_annotations:
               summary: "c:443: its TLS certificate has expired"
 
-  - name: "PiholeReloadFailed: fires while internal errors recur; b had some long ago; resolves"
+  - name: "ExporterInternalErrors: fires while internal errors recur; observer b had some long ago,
+      d is missing; resolves"
     interval: 15s
     input_series:
       - {series: 'pihole_drift_objective_seconds{job="pihole",instance="a"}', values: 1x80}
@@ -50,10 +51,12 @@ tests:
       - {series: 'sentinel_exporter_internal_errors_total{job="pihole",instance="a"}', values: 0+1x20 20x60}
       - {series: 'sentinel_exporter_internal_errors_total{job="pihole",instance="b"}', values: 7x80}
     alert_rule_test:
+      - {eval_time: 45s, alertname: ExporterInternalErrors}
+      - {eval_time: 3m, alertname: PiholeReloadFailed}
       - eval_time: 4m
-        alertname: PiholeReloadFailed
+        alertname: ExporterInternalErrors
         exp_alerts:
           - exp_labels: {job: pihole, instance: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: the exporter has internal errors"
-      - {eval_time: 15m, alertname: PiholeReloadFailed}
+      - {eval_time: 15m, alertname: ExporterInternalErrors}

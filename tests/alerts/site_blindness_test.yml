@@ -66,7 +66,8 @@ tests:
         expr: 'count by (instance) (ALERTS{alertname="SiteExporterDown",alertstate="firing"})'
         exp_samples: []
 
-  - name: "SiteReloadFailed: fires while samples are dropped; b dropped some long ago, c is another exporter"
+  - name: "ExporterSamplesDropped: fires while samples are dropped; observer b dropped some long ago,
+      d is missing, c is another exporter"
     interval: 15s
     input_series:
       - {series: 'site_down_objective_seconds{job="site-probe",instance="a"}', values: 3x80}
@@ -77,13 +78,15 @@ tests:
         values: 10x80
       - {series: 'sentinel_exporter_collector_samples_dropped_total{job="pihole",instance="c"}', values: 10+10x80}
     alert_rule_test:
+      - {eval_time: 45s, alertname: ExporterSamplesDropped}
+      - {eval_time: 3m, alertname: SiteReloadFailed}
       - eval_time: 3m
-        alertname: SiteReloadFailed
+        alertname: ExporterSamplesDropped
         exp_alerts:
           - exp_labels: {job: site-probe, instance: a, severity: warning, priority: P2, component: site, site: all}
             exp_annotations:
               summary: "a: the exporter drops samples that exceed its limit"
-      - {eval_time: 12m, alertname: SiteReloadFailed}
+      - {eval_time: 12m, alertname: ExporterSamplesDropped}
 
   - name: "SiteReloadFailed: fires after a minute, for the observer that it is; b taken, c missing, d
       another job are quiet; resolves"

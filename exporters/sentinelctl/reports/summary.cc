@@ -83,6 +83,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"RedisReplicaMissing", "missing replicas: {{$value}}"},
     {"RedisSentinelMissing", "missing Sentinels: {{$value}}"},
     {"RedisWritesLost", "lost writes: at least {{$value}}"},
+    // The rules of earlier releases report three faults under this name.
     {"ReloadFailed", "{{$labels.instance}}: the exporter has internal errors", ValueSign::kNegative},
     {"ReloadFailed", "{{$labels.instance}}: the exporter rejected its new configuration", ValueSign::kZero},
     {"ReloadFailed", "{{$labels.instance}}: the exporter drops samples that exceed its limit", ValueSign::kPositive},
