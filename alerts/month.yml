@@ -31,12 +31,15 @@ groups:
 
       - record: month:watching
         expr: >-
-          (ha_service_up{service=~"postgres|redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+          (
+            ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
+            and time() - timestamp(ha_service_up) < 90
+          )
           or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90)
 
       - record: month:counted_seconds
         expr: >-
-          ha_unavailable_seconds_total{service=~"postgres|redis",exported_service=""}
+          ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
           or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
 
       # The downtime since the last evaluation. A counter that fell was reset.
@@ -45,7 +48,7 @@ groups:
           (
             (
               (
-                ha_unavailable_seconds_total{service=~"postgres|redis",exported_service=""}
+                ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
                 or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
               )
               - last_over_time(month:counted_seconds[1d] offset 1s)
@@ -53,7 +56,7 @@ groups:
           )
           or (
             (
-              ha_unavailable_seconds_total{service=~"postgres|redis",exported_service=""}
+              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
               or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
             )
             and last_over_time(month:counted_seconds[1d] offset 1s)
@@ -61,7 +64,7 @@ groups:
           or (
             0
             * (
-              ha_unavailable_seconds_total{service=~"postgres|redis",exported_service=""}
+              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
               or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
             )
           )
@@ -92,7 +95,10 @@ groups:
             )
           )
           and (
-            (ha_service_up{service=~"postgres|redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+            (
+              ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
+              and time() - timestamp(ha_service_up) < 90
+            )
             or (
               ha_service_up{service=~"site|dns",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90
             )
@@ -116,7 +122,10 @@ groups:
             + avg by (namespace, env, environment, team, service, scope) (
               month:growth_seconds
               and (
-                (ha_service_up{service=~"postgres|redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+                (
+                  ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
+                  and time() - timestamp(ha_service_up) < 90
+                )
                 or (
                   ha_service_up{service=~"site|dns",scope="all",exported_service=""}
                   and time() - timestamp(ha_service_up) < 90
@@ -130,7 +139,7 @@ groups:
           or (
             0
             * max by (namespace, env, environment, team, service, scope) (
-              ha_unavailable_seconds_total{service=~"postgres|redis",exported_service=""}
+              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
               or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
             )
           )
@@ -172,7 +181,10 @@ groups:
             (
               (
                 max by (namespace, env, environment, team, service, scope) (
-                  (ha_service_up{service=~"postgres|redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+                  (
+                    ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
+                    and time() - timestamp(ha_service_up) < 90
+                  )
                   or (
                     ha_service_up{service=~"site|dns",scope="all",exported_service=""}
                     and time() - timestamp(ha_service_up) < 90

@@ -16,8 +16,9 @@ exporters. It records about 60 samples a minute. README.md explains the conventi
 
 BY = "by (service, scope)"
 SAME = "on (service, scope)"
-# The services as users meet them: neither a single Pi-hole nor a single site.
-WHOLE = ('{service=~"postgres|redis"}', '{service=~"site|dns",scope="all"}')
+# The services as users meet them: neither a single Pi-hole nor a single site. A blocked application has a sum of its
+# own, so that the sum of `postgres` remains the time without a leader.
+WHOLE = ('{service=~"postgres|postgres_clients|redis"}', '{service=~"site|dns",scope="all"}')
 
 
 def before(series: str) -> str:

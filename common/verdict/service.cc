@@ -36,6 +36,8 @@ const Metric kOpenSeconds("ha_open_outage_seconds", Type::kGauge,
                           "How long the current outage has lasted, regardless of the wall clock. Absent: there is "
                           "none.",
                           "service", "scope");
+const Metric kLastOutageCause("ha_last_outage_cause_info", Type::kInfo,
+                              "The cause of the last finished outage. Absent: unknown.", "service", "scope", "is");
 const Metric kActive("ha_active", Type::kGauge,
                      "Whether this server has the active role (leader, master).",
                      "service", "scope", "holder");
@@ -222,6 +224,8 @@ void Service::Show(const Now& now, const std::vector<std::string>& holders, Samp
     out.Add(kOpenSeconds, {service, scope}, Seconds(failing_until - watch_.open()->Start()));
   }
   if (!outages_.empty()) kLastOutageTable.Add(out, {service, scope}, outages_.back());
+  if (!outages_.empty() && !outages_.back().cause.empty())
+    out.Add(kLastOutageCause, {service, scope, outages_.back().cause}, 1);
   if (!options_.has_holder) return;
 
   if (options_.rpo_objective_seconds >= 0)

@@ -12,8 +12,8 @@ def left_of_month() -> list[Json]:
         allowed = f"days_in_month() * 86400 * (1 - {overall('max', 'month:target_ratio')})"
         return f"{overall('min', f'month:budget_seconds{{{match}}}')} / ({allowed})"
 
-    kinds = (("Users", 'service="site"'), ("DNS", 'service="dns"'), ("PostgreSQL", f'service="postgres", {SCOPE}'),
-             ("Redis", f'service="redis", {SCOPE}'))
+    kinds = (("Users", 'service="site"'), ("DNS", 'service="dns"'),
+             ("PostgreSQL", f'service=~"postgres|postgres_clients", {SCOPE}'), ("Redis", f'service="redis", {SCOPE}'))
     return [
         tiles("Downtime budget left this month", """The remaining share of this month's allowed downtime, for the worst
               service of each kind. Switchovers do not count. Red: the target was missed. Postpone risky changes, and see

@@ -18,7 +18,8 @@ LED = words({"1": ("leader", LEADS)})
 def what(series: str) -> str:
     """Adds the label `what`, which names service and scope as HA Overview does."""
     named = f'label_join({series}, "what", " ", "service", "scope")'
-    for label, name in (("postgres (.+)", "PostgreSQL $1"), ("redis (.+)", "Redis $1"), ("site all", "Users"), ("dns all", "DNS")):
+    for label, name in (("postgres (.+)", "PostgreSQL $1"), ("postgres_clients (.+)", "Application of PostgreSQL $1"),
+                        ("redis (.+)", "Redis $1"), ("site all", "Users"), ("dns all", "DNS")):
         named = f'label_replace({named}, "what", "{name}", "what", "{label}")'
     return f"max by (what) ({named})"
 
@@ -123,6 +124,7 @@ def history_of_all() -> list[Json]:
                  [Query(notable(history(match), match), legend) for match, legend in (
                      (PUBLIC, "Users"), (f'service="site", scope!="all", {SCOPE}', "Site {{scope}}"),
                      (f'service="site_path", {SCOPE}', "Clients of {{scope}}"), (f'service="postgres", {SCOPE}', "PostgreSQL {{scope}}"),
+                     (f'service="postgres_clients", {SCOPE}', "Application {{scope}}"),
                      (f'service="postgres_rw", {SCOPE}', "Write port {{scope}}"),
                      (f'service="postgres_ro", {SCOPE}', "Read port {{scope}}"), (f'service="redis", {SCOPE}', "Redis {{scope}}"),
                      (f'service="redis_rw", {SCOPE}', "Redis write port {{scope}}"), (NAMES, "DNS"),

@@ -71,7 +71,7 @@ absl::StatusOr<QueryResult> ParseQueryResult(std::string_view text) {
 Labels TargetLabels(const Series& series) {
   Labels labels = series.labels;
   for (const char* own : {"__name__", "service", "scope", "pg_cluster", "master_name", "from", "to", "kind", "phase",
-                          "seq", "by", "gone", "after"})
+                          "seq", "by", "gone", "after", "is"})
     labels.erase(own);
   return labels;
 }

@@ -68,7 +68,8 @@ std::vector<std::string> CausesOf(const Outage& outage, const std::vector<Series
   for (const Series& series : cause_info) {
     // DNS as a whole has the causes of each Pi-hole.
     const bool same_scope = series.Label("scope") == outage.scope || IsAllPiholes(outage);
-    if (series.Label("service") != outage.service || !same_scope) continue;
+    const std::string service = outage.service == "postgres_clients" ? "postgres" : outage.service;
+    if (series.Label("service") != service || !same_scope) continue;
     const std::string server = series.Label(IsAllPiholes(outage) ? "scope" : "who");
     const std::string role = outage.service == "site" && outage.scope == "all" ? "the resolver " : "";
     const std::string text = (server.empty() ? "" : role + server + ": ") + series.Label("is");
@@ -79,17 +80,27 @@ std::vector<std::string> CausesOf(const Outage& outage, const std::vector<Series
   return {causes.begin(), causes.end()};
 }
 
-absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
+// A blocked application and a failed leader may follow each other, and each has its own causes.
+std::string CausesQuery(const Outage& outage, int seconds) {
+  const auto during = [&](const char* series) { return absl::StrFormat("max_over_time(%s[%ds])", series, seconds); };
+  std::string of_application = during(R"(ha_cause_level_info{alert="PostgresClientsBlocked"})");
+  if (outage.service == "postgres_clients") return of_application;
   // Findings about failover candidates and about the ports are consequences, not causes.
   constexpr char kCauses[] =
       R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
       R"(successor_unknown|etcd_not_watched|.+_port_astray"})";
+  return absl::StrFormat("%s unless ignoring (level, alert) (%s or %s)", during(kCauses), of_application,
+                         during(R"(ha_cause_level_info{level="note"})"));
+}
+
+absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
   for (Outage& outage : incident.outages) {
     const double delay = outage.was_down ? 0 : 60;  // The cause of a change without an outage appears later.
     const int seconds = static_cast<int>(outage.end - outage.start + delay) + 15;
-    const auto causes = prometheus.At(outage.end + delay, absl::StrFormat("max_over_time(%s[%ds])", kCauses, seconds));
+    const auto causes = prometheus.At(outage.end + delay, CausesQuery(outage, seconds));
     if (!causes.ok()) return causes.status();
-    outage.causes = CausesOf(outage, *causes);
+    // The cause that the exporter kept comes first, because no scrape may have fallen into the outage.
+    if (outage.causes.empty()) outage.causes = CausesOf(outage, *causes);
     if (!IsAllPiholes(outage)) continue;
     const auto resolving =
         prometheus.At(outage.end, absl::StrFormat("min_over_time(max(pihole_resolving)[%ds:15s]) > 0", seconds));
@@ -107,6 +118,10 @@ absl::Status AddUnaffected(const Prometheus& prometheus, Incident& incident) {
   for (const Series& series : *up) names.insert(ServiceName(series.Label("service"), series.Label("scope")));
   // An outage between two scrapes leaves no trace in ha_service_up.
   for (const Outage& outage : incident.outages) names.erase(outage.Name());
+  // An application that was not blocked may still have lacked its leader.
+  for (const Series& series : *up) names.erase(ServiceName("postgres_clients", series.Label("scope")));
+  for (const Outage& outage : incident.outages)
+    if (outage.service == "postgres_clients") names.erase(ServiceName("postgres", outage.scope));
   incident.unaffected.assign(names.begin(), names.end());
   return absl::OkStatus();
 }

@@ -18,14 +18,16 @@ using TableRows = std::vector<std::vector<Line>>;
 // Describes the effect on users. It is followed by "from 03:06:02 to 03:06:29 UTC" or "for 27.1 s".
 std::string EffectText(const Outage& outage) {
   if (outage.service == "postgres" || outage.service == "redis") return "writes were unavailable";
+  if (outage.service == "postgres_clients") return "clients waited or failed";
   if (outage.service == "postgres_rw") return "clients could not write";
   if (outage.service == "site" && outage.scope == "all") return "the service was unreachable";
   return outage.only_filtering ? "names were resolved but not blocked" : "down";
 }
 
-// The outage of a write port is reported under the name of its cluster.
+// The outage of a write port or of the application is reported under the name of its cluster.
 std::string SubjectOf(const Outage& outage) {
-  return outage.service == "postgres_rw" ? ServiceName("postgres", outage.scope) : outage.Name();
+  const bool is_of_clients = outage.service == "postgres_rw" || outage.service == "postgres_clients";
+  return is_of_clients ? ServiceName("postgres", outage.scope) : outage.Name();
 }
 
 // A lower bound of zero without an upper bound says nothing.

@@ -69,6 +69,7 @@ void ReadIntoView(const Series& series, ServiceView& view) {
   if (name == "ha_last_outage_low_seconds") outage.low_seconds = value;
   if (name == "ha_last_outage_seconds") outage.mid_seconds = value;
   if (name == "ha_last_outage_high_seconds") outage.high_seconds = value;
+  if (name == "ha_last_outage_cause_info") outage.causes = {series.Label("is")};
   if (name == "ha_rto_objective_seconds") outage.rto_seconds = value;
   if (name == "ha_rpo_objective_seconds") outage.rpo_seconds = value;
   if (name == "ha_last_failover_outage_seconds") view.changed_in_outage = true;
@@ -97,6 +98,7 @@ std::optional<Outage> WithoutDowntime(Outage outage, const Change& change) {
   if (change.time == 0 || change.kind.empty() || (planned && !lost_writes)) return std::nullopt;
   outage.change = change;
   outage.was_down = false;
+  outage.causes.clear();
   outage.start = outage.end = change.time;
   outage.low_seconds = 0;
   outage.mid_seconds = outage.high_seconds = 0;
@@ -173,6 +175,7 @@ absl::StatusOr<std::vector<Series>> LeastCountedDowntime(const Prometheus& prome
 std::string ServiceName(const std::string& service, const std::string& scope) {
   const bool all = scope == "all";
   if (service == "postgres") return "PostgreSQL " + scope;
+  if (service == "postgres_clients") return "Application of PostgreSQL " + scope;
   if (service == "postgres_rw") return "Write port of " + scope;
   if (service == "redis_rw") return "Clients' address of Redis " + scope;
   if (service == "postgres_ro") return "Read port of " + scope;
@@ -185,7 +188,8 @@ std::string ServiceName(const std::string& service, const std::string& scope) {
 }
 
 bool IsWholeService(const std::string& service, const std::string& scope) {
-  return service == "postgres" || service == "redis" || ((service == "site" || service == "dns") && scope == "all");
+  if (service == "site" || service == "dns") return scope == "all";
+  return service == "postgres" || service == "postgres_clients" || service == "redis";
 }
 
 double Outage::High() const { return high_seconds.value_or(std::numeric_limits<double>::infinity()); }

@@ -70,6 +70,24 @@ TEST(Incident, ReportsDowntimeDataLossAndTimeline) {
   EXPECT_THAT(text, Not(HasSubstr("Unknown")));
 }
 
+TEST(Incident, GivesTheCauseOfAnOutageBetweenTwoScrapes) {
+  auto all = Failover("a:1", 27.4);
+  all.push_back(Of("ha_last_outage_cause_info", 1, {{"is", "pg1: the disk is full"}}));
+  EXPECT_THAT(MarkdownOf({OutagesIn(all)}), HasSubstr("Cause: pg1: the disk is full."));
+}
+
+TEST(Incident, ListsABlockedApplicationBesideTheFailoverThatFollowed) {
+  auto all = Failover("a:1", 27.4);
+  const Labels clients = {{"service", "postgres_clients"}};
+  all.push_back(Of("ha_last_outage_start_timestamp_seconds", kStart - 90, clients));
+  all.push_back(Of("ha_last_outage_end_timestamp_seconds", kStart, clients));
+  all.push_back(Of("ha_last_outage_low_seconds", 90, clients));
+  const std::string text = MarkdownOf({OutagesIn(all)});
+  EXPECT_THAT(text, HasSubstr("# PostgreSQL orders: clients waited or failed for at least 90.0 s"));
+  EXPECT_THAT(text, HasSubstr("- PostgreSQL orders: writes were unavailable from 03:06:02"));
+  EXPECT_THAT(text, HasSubstr("| Application of PostgreSQL orders, downtime |"));
+}
+
 // Sentinels that cannot reach the master promote a replica, while clients keep writing to the old master.
 TEST(Incident, IncludesDataLossWithoutAnOutage) {
   auto all = Failover("a:1", 27.4);

@@ -9,7 +9,7 @@ namespace golden_test {
 // These common metrics apply only to services that store data, which a site does not.
 bool NeedsData(std::string_view name) {
   return name == "ha_rpo_objective_seconds" || name.starts_with("ha_last_failover_lost") ||
-         name.starts_with("ha_change_lost") || name.starts_with("ha_without_");
+         name.starts_with("ha_change_lost") || name.starts_with("ha_without_") || name == "ha_last_outage_cause_info";
 }
 
 constexpr char kMore[] = R"(
