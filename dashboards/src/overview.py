@@ -4,9 +4,9 @@ from collections.abc import Callable
 from grafana import (BROKEN, CALM, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query,
                      dashboard, graph, link, table, tiles, timeline, words)
 from budget import left_of_month
-from queries import (CLUSTER, DNS_ROUTES, SCOPE, active, ago, called, condition, dns_routes, down_for, firing, fresh,
-                     last_backup_run, leads, lost_without_leader, newest, no_successor, nothing_to_say, overall, pihole_states,
-                     soon, split_brain, watched, without_leader, works, worst_history)
+from queries import (CLUSTER, DNS_ROUTES, SCOPE, active, ago, called, condition, dns_routes, down_for, faults, firing,
+                     first_of, fresh, history, last_backup_run, leads, lost_without_leader, newest, no_successor, nothing_to_say,
+                     overall, pihole_states, soon, split_brain, watched, without_leader, works, worst_history)
 from shared import (ANNOTATIONS, HISTORY, LINKS, PIHOLE, PRIORITY, RUNBOOKS, STATE, TIME_LEFT, TO_COMPONENTS, TO_FAILOVER,
                     VARIABLES)
 
@@ -18,7 +18,8 @@ REDIS_AT_RISK = f"{split_brain(REDIS)} or {no_successor(REDIS, elsewhere=False)}
 WAKES = 'priority=~"P0|P1"'
 # These alerts of component "site" mean that users are not served. A lost site that other sites replace does not count.
 USERS_SUFFER = 'alertname=~"SitesDown|SiteClientsNotServed|SiteRequestsFail|SiteFailoverOverdue"'
-CONDITION = words({"0": ("DOWN", BROKEN), "1": ("DEGRADED", ORANGE), "2": ("UP", WORKS), "-1": ("UNKNOWN", UNKNOWN)})
+CONDITION = words({"0": ("DOWN", BROKEN), "1": ("DEGRADED", ORANGE), "3": ("ATTENTION", YELLOW), "2": ("UP", WORKS),
+                   "-1": ("UNKNOWN", UNKNOWN)})
 
 
 def answer() -> list[Json]:
@@ -47,21 +48,24 @@ def answer() -> list[Json]:
             "names", "|", "about", "scope", "component"), "about", "$1", "names", " *[|](.+)[|].*"),
             "about", "$1", "names", " *[|](?:all)?[|](.+)")"""
 
-    state = works('service!="site_path"', "service, scope")
+    state = works('service!~"site_path|postgres_clients"', "service, scope")
     whole = " or ".join(works(match, "service, scope") for match in (
         'service=~"postgres|postgres_rw|redis|redis_rw"', 'service=~"site|dns", scope="all"'))
-    by_urgency = ((firing('priority="P0"'), 0), (f"({whole} or {dns_routes()}) == 0", -2),
+    databases, everything = 'service=~"postgres|redis"', 'service!=""'
+    by_urgency = ((firing('priority="P0"'), 0), (f"({whole} or {dns_routes()}) == 0", -2), (faults(databases, "outage"), -2),
                   (firing('priority="P1"'), 1), (f"({state}) == -1", -1),
                   (f"({state}) == 0 or {POSTGRES_AT_RISK} or {REDIS_AT_RISK} or {soon(WAKES)}", -3),
-                  (firing('priority="P2"'), 2), ("sentinel:links", 3))
+                  (faults(everything, "danger|outage"), -3), (firing('priority="P2"'), 2), (faults(everything, "defect"), -4),
+                  ("sentinel:links", 3))
     return [
         tiles("Overall status", """The most urgent alert. P0 or P1: an operator has been paged; open the runbook under
-              Active alerts. DOWN or DEGRADED: the fault is too recent for an alert. UNKNOWN: an exporter is down, so an
-              outage would go unnoticed; see Component Health.""", (6, 5),
-              [Query(" or ".join(f"{overall('count', found)} * 0 + {value}" for found, value in by_urgency), "worst alert")],
+              Active alerts. DOWN, DEGRADED or ATTENTION: the fault is too recent for an alert. UNKNOWN: an exporter is down,
+              so an outage would go unnoticed; see Component Health.""", (6, 5),
+              [Query(first_of(by_urgency), "worst alert")],
               "NO RULES", name=False, letters=40, mappings=words({
                   "0": ("P0", BROKEN), "1": ("P1", ORANGE), "2": ("P2", YELLOW), "3": ("OK", WORKS),
-                  "-1": ("UNKNOWN", UNKNOWN), "-2": ("DOWN", BROKEN), "-3": ("DEGRADED", ORANGE)}), links=[TO_COMPONENTS]),
+                  "-1": ("UNKNOWN", UNKNOWN), "-2": ("DOWN", BROKEN), "-3": ("DEGRADED", ORANGE),
+                  "-4": ("ATTENTION", YELLOW)}), links=[TO_COMPONENTS]),
         table("Active alerts", """Alerts by urgency. Open the runbook by clicking the name. DOWN: the outage has not raised
               an alert yet. Soon: the alert is pending.""", (18, 5),
               [Query(f"""max by (priority, alertname, about) ({since(firing('priority=~"P[0-2]"'))}
@@ -94,15 +98,15 @@ def services() -> list[Json]:
     return [
         tiles("Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now.
               DEGRADED: a part is down, or the next failure would cause an outage; see the tables below and Active alerts.
-              UNKNOWN: its exporter is down; see Component Health.""", (24, 4),
+              ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter is down; see Component Health.""", (24, 4),
               [Query(condition(works('service="site", scope="all"', "service"), USERS_SUFFER), "Users"),
                Query(condition(never_down(works(SITES, "scope")), 'component="site"',
-                               f"max by (scope) ({fresh(f'ha_service_up{{{SITES}}}')}) == 0"), "Sites"),
+                               f"max by (scope) ({fresh(f'ha_service_up{{{SITES}}}')}) == 0", 'service=~"site.*"'), "Sites"),
                Query(condition(lookups, 'component="dns"',
-                               f"max by (scope) ({fresh(f'ha_service_up{{{dns_parts}}}')}) == 0"), "DNS"),
-               Query(condition(postgres, chosen("postgres", "pg_cluster"), POSTGRES_AT_RISK), "PostgreSQL"),
-               Query(condition(redis, chosen("redis", "master_name"), REDIS_AT_RISK), "Redis"),
-               Query(condition(never_down(runs), 'component="backup"', f"({runs}) == 0"), "Backups")],
+                               f"max by (scope) ({fresh(f'ha_service_up{{{dns_parts}}}')}) == 0", dns_parts), "DNS"),
+               Query(condition(postgres, chosen("postgres", "pg_cluster"), POSTGRES_AT_RISK, POSTGRES, POSTGRES), "PostgreSQL"),
+               Query(condition(redis, chosen("redis", "master_name"), REDIS_AT_RISK, REDIS, REDIS), "Redis"),
+               Query(condition(never_down(runs), 'component="backup"', f"({runs}) == 0", 'service="backup"'), "Backups")],
               "none", letters=28, mappings=CONDITION, links=[TO_COMPONENTS]),
     ]
 
@@ -168,7 +172,8 @@ def events() -> list[Json]:
         timeline("Availability history", """Red: at least one service of this kind was down. Orange: an outage was too
                  short for this resolution. A gap: the service was not monitored. Open Failover for the details.""", (12, 7),
                  [Query(worst_history('service="site", scope="all"'), "Users"), Query(worst_history('service="dns", scope="all"'), "DNS"),
-                  Query(worst_history(SITES, "scope"), "Site {{scope}}"), Query(worst_history(POSTGRES), "PostgreSQL"),
+                  Query(worst_history(SITES, "scope"), "Site {{scope}}"),
+                  Query(overall("max", history(f'service=~"postgres|postgres_clients", {SCOPE}')), "PostgreSQL"),
                   Query(worst_history(REDIS), "Redis")], HISTORY, links=[TO_FAILOVER]),
     ]
 

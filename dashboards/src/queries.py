@@ -6,6 +6,7 @@ its state is unknown. Two exporters that monitor the same target count once: `ma
 Write each expression for one environment. boards.py adds the user's selector and the chosen environments to each selector,
 and the kept labels to each aggregation and join that does not list ANY_ENVIRONMENT.
 """
+from collections.abc import Iterable
 
 SCOPE = 'scope=~"$scope"'
 CLUSTER = 'pg_cluster=~"$scope"'
@@ -302,11 +303,26 @@ def soon(match: str) -> str:
     return fresh(f'ALERTS{{alertstate="pending", {OURS}, {match}}}')
 
 
-def condition(state: str, alarms: str, partly: str = "") -> str:
-    """Returns one value for all services of a kind. 0: one is down. -1: one is unknown. 1: all are up, but one of
-    `alarms` fires as P0 or P1, or `partly` has a result. 2: all are healthy. `state` has the values that `works`
-    returns."""
-    impaired = f"{overall('count', partly)} * 0 + 1 or " if partly else ""
-    alarmed = firing(f'priority=~"P0|P1", {alarms}')
-    return f"""{overall("min", f"({state}) == 0")} or {overall("min", f"({state}) == -1")}
-      or {impaired}{overall("count", alarmed)} * 0 + 1 or {overall("max", state)} * 2"""
+def faults(match: str, level: str) -> str:
+    """Returns the causes of that level, unless another exporter knows the state of the service and reports none. An exporter
+    behind a broken link sees faults that do not affect users."""
+    found = fresh(f'ha_cause_level_info{{{match}, level=~"{level}"}}')
+    dissenting = f"{fresh(f'ha_service_up{{{match}}}')} unless on (job, instance, service, scope) {found}"
+    return f"({found} unless on (service, scope) ({dissenting}))"
+
+
+def condition(state: str, alarms: str, partly: str = "", parts: str = "", whole: str = "") -> str:
+    """Returns one value for all services of a kind, of which the first that applies wins.
+
+    0: one is down, or a service that matches `whole` has an outage. -1: one is unknown. 1: one of `alarms` fires as P0 or P1,
+    `partly` has a result, or one of `parts` is in danger. 3: one of `parts` has a defect. 2: all are healthy. `state` has
+    the values that `works` returns."""
+    cases = ((f"({state}) == 0", 0), (whole and faults(whole, "outage"), 0), (f"({state}) == -1", -1),
+             (partly, 1), (firing(f'priority=~"P0|P1", {alarms}'), 1), (parts and faults(parts, "danger|outage"), 1),
+             (parts and faults(parts, "defect"), 3), (state, 2))
+    return first_of(case for case in cases if case[0])
+
+
+def first_of(cases: Iterable[tuple[str, int]]) -> str:
+    """Returns the value of the first query that has a result."""
+    return " or ".join(f"{overall('count', found)} * 0 + {value}" for found, value in cases)

@@ -53,7 +53,7 @@ def twin(all_, panel):
 # For each mistake: the panel, the function that injects it, and text that the reported fault must contain.
 FAULTS = {
     "a metric that was renamed": ("Service status", edit("ha_service_up", "ha_service_ok"), "no exporter has"),
-    "a missing bracket": ("Service status", edit("min(", "min "), "parse error"),
+    "a missing bracket": ("Service status", edit("count(", "count "), "parse error"),
     "a variable that is not defined": ("Replication lag", edit("$scope", "$cluster"), "is not defined"),
     "a description that only describes": ("Service status", put(["description"], "Whether each site is up."), "what to do"),
     "a runbook that is not there": ("Service status", put(["description"], "Open the runbook of SiteGone."), "no runbook"),

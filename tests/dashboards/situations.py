@@ -168,6 +168,14 @@ def expiring_certificate():
     return [one]
 
 
+def with_levels(*others, **levels):
+    """One exporter reports a cause of that level for each named service, and no alert has fired yet."""
+    one = Situation()
+    for service in (BILLING, SESSIONS):
+        one.add("ha_cause_level_info", 1, level=levels[service["service"]], **service)
+    return [one, *others]
+
+
 def dead_exporter():
     """Only production's exporter is gone, and no alert has fired yet."""
     production = Situation(namespace="production")
@@ -261,6 +269,7 @@ def hidden_faults():
                    ({"service": "dns", "scope": "all"}, "ns2", "dns.listeningMode", "unknown", "ALL", "LOCAL")]
     for one in exporters:
         one.set("postgres_ha_clients_blocked_seconds", 40)
+        one.add("ha_service_up", 1, job="postgres-ha", service="postgres_clients", scope="billing")
         one.add("postgres_ha_lock_queue_sessions", 30, **leader)
         one.add("postgres_ha_lock_queue_seconds", 40, **blocker)
         one.add("postgres_ha_lock_blocker_pid", 1234567, **blocker)
@@ -284,6 +293,9 @@ SITUATIONS = {
     "brief outages": lambda: brief_outages(Situation(scraped=lambda t: True)),
     "brief outages, a scrape a minute": lambda: brief_outages(Situation()),
     "brief outages, two exporters": lambda: brief_outages(Situation(scraped=lambda t: True), Situation(NORTH, lambda t: t % 30 == 0)),
+    "outage and danger": lambda: with_levels(postgres="outage", redis="danger"),
+    "defect and note": lambda: with_levels(postgres="defect", redis="note"),
+    "disputed outage": lambda: with_levels(Situation(NORTH), postgres="outage", redis="danger"),
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}
