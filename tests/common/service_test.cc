@@ -51,6 +51,14 @@ TEST(Service, SaysWhatIsWatchedBeforeItKnowsAnything) {
   EXPECT_EQ(Shown(service, 1, "active", ",holder=\"a\""), "absent");
 }
 
+TEST(Service, ShowsTheCauseOfAnOutageAfterItsEnd) {
+  Service service(Options(1, 1));
+  Attempted(service, {Ok(1, 2), {Result::kFail, At(3), At(4)}});
+  service.Explain(NowAt(4).unix_seconds, "a: it hangs");
+  Attempted(service, {Ok(5, 6)});
+  EXPECT_EQ(Shown(service, 6, "last_outage_cause_info", ",is=\"a: it hangs\""), "1");
+}
+
 // Proof that an outage lasted may be taken back when it ends: somebody worked whom nobody had asked.
 TEST(Service, TheTimeWithoutItNeverGoesBack) {
   std::mt19937 random(5);
