@@ -48,31 +48,47 @@ std::string CollapsedAfter(const std::vector<HtmlItem>& items, std::size_t shown
   return html + (items.size() > shown ? "</details>" : "");
 }
 
-// The mark and the words carry the state, so that it needs no colour.
-HtmlItem ServerLine(const Forecast& server) {
-  const bool failed = server.healthy.IsNo();
-  const char* mark = failed ? "&#x2715;" : server.healthy.IsYes() ? "&#x2713;" : "&ndash;";
-  std::string role = server.role.empty() && !server.active_part.empty() ? "active" : server.role;
-  if (failed) role += role.empty() ? "not healthy" : ", not healthy";
-  return {std::string(failed ? "<p class=bad>" : "<p>") + "<span aria-hidden=true>" + mark + "</span><span>" +
-              TextHtml(server.gone) + (role.empty() ? "" : " " + Tag(server.active_part.empty() ? "i" : "b", role)) +
-              " " + Tag("small", ServiceLabel(server)) + "</span></p>\n",
-          failed};
+// The active server of a service that is down may pass its own checks, as it does behind a lock.
+bool IsAffected(const MappedForecast& server) {
+  return server.forecast->healthy.IsNo() || (server.service_is_down && !server.forecast->active_part.empty());
 }
 
-// Failed servers come first, then active ones. Two exporters may report the same one.
+// "etcd 10.0.0.1:2379" becomes "etcd 10.0.0.1". The table of forecasts has the whole name.
+std::string WithoutPort(const std::string& name) {
+  const std::size_t colon = name.find_last_not_of("0123456789");
+  const bool ends_like_port = colon != name.npos && name.at(colon) == ':';
+  const bool is_bare_ipv6 = name.find(':') != colon && name.find("]:") == name.npos;
+  return ends_like_port && !is_bare_ipv6 ? name.substr(0, colon) : name;
+}
+
+// A row of mark, service, server and role. The mark and the words carry the state, so that it needs no colour.
+HtmlItem ServerLine(const MappedForecast& mapped) {
+  const Forecast& server = *mapped.forecast;
+  const bool affected = IsAffected(mapped);
+  const char* mark = affected ? "&#x2715;" : server.healthy.IsYes() ? "&#x2713;" : "&ndash;";
+  std::string role = server.role.empty() && !server.active_part.empty() ? "active" : server.role;
+  if (affected && !role.empty()) role += ", ";
+  if (affected) role += server.healthy.IsNo() ? "not healthy" : "service down";
+  const std::string name = PartInWords(affected ? server.gone : WithoutPort(server.gone));
+  return {std::string(affected ? "<p class=affected>" : "<p>") + "<span aria-hidden=true>" + mark + "</span>" +
+              Tag("span", ServiceLabel(server)) + " " + Tag("span", name) + " " +
+              Tag(server.active_part.empty() ? "span" : "b", role) + "</p>\n",
+          affected};
+}
+
+// Affected servers come first, then active ones. Two exporters may report the same one.
 std::vector<HtmlItem> ServerLines(MappedList servers) {
   std::stable_sort(servers.begin(), servers.end(), [](auto* a, auto* b) {
-    const auto rank = [](const Forecast& server) {
-      return std::pair(server.healthy.IsNo(), !server.active_part.empty());
+    const auto rank = [](const MappedForecast& server) {
+      return std::pair(IsAffected(server), !server.forecast->active_part.empty());
     };
-    return rank(*a->forecast) > rank(*b->forecast);
+    return rank(*a) > rank(*b);
   });
   std::vector<HtmlItem> lines;
   std::set<std::pair<std::string, std::string>> listed;
   for (const MappedForecast* server : servers)
     if (listed.emplace(ServiceLabel(*server->forecast), server->forecast->gone).second)
-      lines.push_back(ServerLine(*server->forecast));
+      lines.push_back(ServerLine(*server));
   return lines;
 }
 

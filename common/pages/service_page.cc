@@ -262,7 +262,7 @@ std::string MapHtml(const std::vector<Reporter>& reporters) {
   for (auto& reporter : reporters)
     for (auto& report : reporter.reports)
       for (auto& forecast : report.forecasts) {
-        mapped.push_back({&forecast, labels.Of(forecast, reporter)});
+        mapped.push_back({&forecast, labels.Of(forecast, reporter), report.now.grade == Grade::kDown});
       }
   return ServiceMapHtml(mapped);
 }

@@ -14,6 +14,7 @@ std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& p
 struct MappedForecast {
   const Forecast* forecast;
   std::string machine;  // One name for it in all services. Empty for a site, and if the machine is unknown.
+  bool service_is_down;
 };
 
 // Renders the map on /service: a column for each site, and a box for each machine with its servers and what its loss

@@ -73,8 +73,8 @@ TEST(ServiceMap, HasAColumnForEachSiteAndOneBoxForEachMachine) {
   EXPECT_LT(page.find("<h4>db2"), page.find("<h3>Site south"));
   EXPECT_LT(page.find("<h4>db3"), page.find("<h2>Services"));
   EXPECT_EQ(BoxOf(page, "10.1.0.1"), "");
-  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("orders-1 <b>leader</b>"));
-  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("cache0-2 <i>replica</i>"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<span>postgres orders</span> <span>orders-1</span> <b>leader</b>"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("cache0-2</span> <span>replica"));
   EXPECT_THAT(BoxOf(page, "db1"),
               HasSubstr("If it fails: <b>failover, down up to 50 s</b> <small>postgres orders</small>"));
   EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("If it fails: <b>no impact</b></div>"));
@@ -90,7 +90,7 @@ TEST(ServiceMap, SaysInWordsWhatHasFailedAndPromisesNoTimeForManualAction) {
   orders.forecasts.at(2).healthy = false;
   world.redis.reports.front().forecasts.at(0).gone = "<b>";
   const std::string page = world.Page("incident");
-  EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("orders-2 <i>standby, not healthy</i>"));
+  EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("orders-2</span> <span>standby, not healthy"));
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("&lt;b&gt;"));
   EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("manual action"));
   EXPECT_THAT(BoxOf(page, "db1"), Not(HasSubstr("50 s")));
@@ -103,6 +103,21 @@ TEST(ServiceMap, DoesNotLookSaferWhileAServiceIsDown) {
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("unknown</b> <small>postgres orders</small>"));
   EXPECT_THAT(page, Not(HasSubstr("no impact")));
   EXPECT_THAT(page, HasSubstr("It is down already"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("<b>leader, service down</b>"));
+  EXPECT_THAT(BoxOf(page, "db2"), Not(HasSubstr("class=affected")));
+}
+
+TEST(ServiceMap, ShowsOnlyThePortOfAnAffectedServer) {
+  World world;
+  std::vector<Forecast>& redis = world.redis.reports.front().forecasts;
+  redis.at(0).gone = "10.1.0.2:6379";
+  redis.at(2).gone = "fd00::1";
+  redis.at(4).gone = "10.1.0.3:6379";
+  redis.at(4).healthy = false;
+  const std::string page = world.Page("ports");
+  EXPECT_THAT(BoxOf(page, "db2"), HasSubstr(">10.1.0.2<"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr(">fd00::1<"));
+  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr(">10.1.0.3:6379<"));
 }
 
 TEST(ServiceMap, ShowsAFailedServerAmongAHundredAndCollapsesTheRest) {
