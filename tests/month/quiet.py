@@ -5,7 +5,7 @@ import subprocess
 from typing import Iterator, NamedTuple
 
 HOUR, MINUTE = 3600, 60
-SERVICES = (("postgres", "orders"), ("redis", "main"), ("dns", "all"))
+SERVICES = (("postgres", "orders"), ("postgres_clients", "orders"), ("redis", "main"), ("dns", "all"))
 
 
 class Quiet(NamedTuple):
@@ -15,7 +15,8 @@ class Quiet(NamedTuple):
     alert: str = ""  # The labels of its alert.
     lasts: int = 5 * MINUTE  # How long the alert fires.
     change: str = ""  # The labels of a change of the active server that lost writes.
-    outage: int = 0  # The seconds of a DNS outage.
+    outage: int = 0  # The seconds of an outage of `service`.
+    service: str = "dns"
 
 
 CHANGED = "ha_last_failover"
@@ -32,6 +33,8 @@ INCIDENTS = (
           'alertname="PostgresNoFailoverCandidate",priority="P1",component="postgres",pg_cluster="orders"', 5 * HOUR),
     Quiet(26, ("RedisWeakened (main)", ", 3 h."), 'alertname="RedisWeakened",priority="P2",component="redis",scope="main"', 3 * HOUR),
     Quiet(18, ("RedisSplitBrain (main)", ", 5 min."), 'alertname="RedisSplitBrain",priority="P0",component="redis",scope="main"'),
+    Quiet(14, ("# PostgreSQL orders: clients waited or failed for 5 min", "Cause: pg1: a lock.", "Unaffected: DNS and Redis main."),
+          outage=5 * MINUTE, service="postgres_clients"),
     Quiet(10, ("# DNS: names were resolved but not blocked for 20 min on", "at most 5 min: **missed**"), outage=20 * MINUTE),
 )
 
@@ -46,7 +49,7 @@ def samples(now: int) -> Iterator[str]:
     begin = now - 72 * HOUR
     for service, scope in SERVICES:
         of = f'service="{service}",scope="{scope}"'
-        down = [(now - one.hours_ago * HOUR, one.outage) for one in INCIDENTS if one.outage and service == "dns"]
+        down = [(now - one.hours_ago * HOUR, one.outage) for one in INCIDENTS if one.outage and service == one.service]
         for name, value in (("ha_rpo_objective_seconds", 5), ("ha_rto_objective_seconds", 300)):
             yield from (line(name, of, value, at) for at in range(begin, now + 1, MINUTE))
         for at in range(begin, now + 1, MINUTE):
@@ -64,6 +67,9 @@ def samples(now: int) -> Iterator[str]:
             yield from (line(f"{CHANGED}_info", one.change, 1, at) for at in range(since + MINUTE, now + 1, MINUTE))
             for name, value in (("timestamp_seconds", since), ("lost_low_seconds", 10.4), ("lost_seconds", 10.6), ("lost_high_seconds", 11.1)):
                 yield from (line(f"{CHANGED}_{name}", of, value, at) for at in range(since + MINUTE, now + 1, MINUTE))
+        if one.service == "postgres_clients":
+            for cause in ('is="a lock",alert="PostgresClientsBlocked"', 'is="a slot",alert="PostgresSlotRetention"'):
+                yield line("ha_cause_level_info", f'service="postgres",scope="orders",who="pg1",{cause}', 1, since + MINUTE)
         if one.alert:
             yield from (line("ALERTS", f'alertstate="firing",{one.alert}', 1, at) for at in range(since + MINUTE, since + MINUTE + one.lasts, 15))
             yield line("ALERTS", f'alertstate="firing",{one.alert}', float("nan"), since + MINUTE + one.lasts)
