@@ -108,6 +108,7 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"rdb_last_bgsave_time_sec", &Info::rdb_last_duration},
       {"rdb_bgsave_in_progress", YesNo{&Info::rdb_saving}},
       {"rdb_last_load_keys_loaded", &Info::loaded_keys},
+      {"rdb_last_load_keys_expired", &Info::expired_keys_at_load},
       {"aof_enabled", YesNo{&Info::aof_enabled}},
       {"aof_rewrite_in_progress", YesNo{&Info::aof_rewriting}},
       {"aof_last_write_status", OkErr{&Info::aof_write_ok}},

@@ -71,6 +71,7 @@ struct Info {
   Seconds rdb_last_duration;     // absent: it never saved
   Yes rdb_saving;
   Number loaded_keys;            // rdb_last_load_keys_loaded
+  Number expired_keys_at_load;   // rdb_last_load_keys_expired
   Yes aof_enabled, aof_rewriting;
   Yes aof_write_ok;              // false: writes and even PING are refused with MISCONF
   Yes aof_rewrite_ok;

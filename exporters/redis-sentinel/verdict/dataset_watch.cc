@@ -1,24 +1,59 @@
 #include "exporters/redis-sentinel/verdict/dataset_watch.h"
 
-#include <utility>
+#include <algorithm>
 
 using namespace std::chrono_literals;
 
 namespace {
+
 constexpr Duration kAwayAtMost = 2min;
+
+// Whether the node has all writes up to `before`, so that only clients and expiry can have removed keys.
+bool Continues(const Dataset& before, const Info& info) {
+  if (before.replication_id.empty()) return info.run_id == before.run_id;
+  if (info.replication_id == before.replication_id) return info.offset_bytes >= before.offset_bytes;
+  return info.second_replication_id == before.replication_id && info.second_offset_bytes > before.offset_bytes;
+}
+
+// A master counts the keys that expire, and since Redis 7 also those that it skips while it loads. A replica does not.
+long long PossiblyExpired(const Dataset& before, const Info& info, bool was_away) {
+  if (info.role == Role::kReplica || (was_away && !info.expired_keys_at_load)) return before.expiring_keys;
+  if (info.run_id == before.run_id && !was_away) return 0;
+  const long long at_load = std::min(before.expiring_keys, info.expired_keys_at_load.value_or(0));
+  return at_load + std::min(before.expiring_keys - at_load, info.expired_keys_total.value_or(0));
+}
+
 }  // namespace
 
-bool DatasetWatch::Step(const Info& info, bool in_use, Instant at) {
+JsonValue ToJson(const Dataset& dataset) {
+  return JsonObject{{"run_id", dataset.run_id},
+                    {"replication_id", dataset.replication_id},
+                    {"offset_bytes", dataset.offset_bytes},
+                    {"keys", dataset.keys},
+                    {"expiring_keys", dataset.expiring_keys}};
+}
+
+std::optional<Dataset> ReadDataset(JsonView saved) {
+  if (!saved.IsObject()) return {};
+  auto text = [&](const char* key) { return std::string(saved[key].String().value_or("")); };
+  auto count = [&](const char* key) { return std::max(0LL, saved[key].Integer().value_or(0)); };
+  return Dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
+}
+
+bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served) {
   bool loads = info.loading.value_or(false) || info.async_loading.value_or(false) ||
                info.sync_in_progress.value_or(false);
   const auto keys = KeysOf(info);
   if (!in_use || loads || !keys || !info.offset_bytes) return false;
-  const Data now{info.run_id, info.replication_id, *info.offset_bytes, *keys, at};
-  auto before = std::exchange(last_, now);
-  if (!before || at - before->at > kAwayAtMost) return false;
-  if (before->keys == 0 || now.keys > before->keys / 2) return false;
-  bool broken = before->run_id != now.run_id || before->replication_id != now.replication_id ||
-                now.offset_bytes < before->offset_bytes;
-  resets_ += broken;
-  return broken;
+  const bool was_away = !last_ || at - last_at_ > kAwayAtMost;
+  const std::optional<Dataset> before = was_away ? last_served : last_;
+  last_ = {info.run_id, info.replication_id, *info.offset_bytes, *keys};
+  for (auto& database : *info.databases) last_->expiring_keys += std::min(database.expires, database.keys);
+  last_at_ = at;
+  if (!before || before->keys == 0 || (was_away && info.role == Role::kReplica) || Continues(*before, info)) return false;
+  // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
+  const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
+  const bool lost = std::max(*keys, loaded) <= before->keys / 2 - PossiblyExpired(*before, info, was_away);
+  resets_ += lost;
+  return lost;
 }

@@ -104,8 +104,20 @@ void Deployment::Step(const RedisEvidence& e, const Now& now) {
     ++looks_revision_;
   }
   discovered_.Expire(e.end);
+  SaveChangedDatasets(e.end);
   fast_ = std::any_of(sets_.begin(), sets_.end(),
                       [&](auto& item) { return item.second.wants_fast_polls(e.end); });
+}
+
+// The size of a small data set may change with every poll, and each save rewrites the whole file.
+void Deployment::SaveChangedDatasets(Instant now) {
+  constexpr Duration kSaveInterval = std::chrono::seconds(5);
+  if (now < datasets_due_) return;
+  int revision = 0;
+  for (auto& [name, set] : sets_) revision += set.dataset_revision();
+  if (std::exchange(datasets_revision_, revision) == revision) return;
+  ++saved_revision_;
+  datasets_due_ = now + kSaveInterval;
 }
 
 void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const Now& now) {
@@ -325,7 +337,7 @@ int Deployment::DetailsRevision() const {
 JsonObject Deployment::SaveDetails(const Now& now) const {
   JsonArray masters;
   for (auto& [name, set] : sets_) {
-    JsonObject master = set.Save();
+    JsonObject master = set.Save(now);
     master.emplace(master.begin(), "name", name);
     masters.push_back(master);
   }
@@ -340,11 +352,17 @@ void Deployment::RestoreDetails(JsonView file, const Now& now) {
     ReplicationSet* set = name.empty() ? nullptr : SetOf(name);
     if (set == nullptr) continue;
     listed_[name] = now.at;
-    set->Restore(master);
+    set->Restore(master, now);
   }
   names_.Restore(file["names_of_several"]);
   KeepConfiguredNames();
   discovered_.Restore(file["discovered"], options_.forget_after, now);
+  if (!options_.standalone()) return;
+  for (auto& server : discovered_.all())
+    if (const auto address = ParseHostPort(server.address); address.ok() && sets_.contains(server.group))
+      sets_.at(server.group).RecallNode(*address, now.at);
+  Refresh();
+  UpdateDiscoveredReplicas();
 }
 
 void DeploymentBoard::Post(RedisEvidence evidence) {

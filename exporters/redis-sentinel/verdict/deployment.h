@@ -56,6 +56,7 @@ class Deployment final : public ServiceVerdict {
   void Refresh();  // nodes_ and sentinels_
   void UpdateDiscovered(const Now& now);
   void UpdateDiscoveredReplicas();
+  void SaveChangedDatasets(Instant now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;
   JsonObject SaveDetails(const Now& now) const override;
@@ -71,6 +72,8 @@ class Deployment final : public ServiceVerdict {
   std::set<std::string> nodes_, sentinels_;
   DiscoveredServers discovered_;
   Instant discovered_at_ = Instant();
+  int datasets_revision_ = 0;
+  std::optional<Instant> datasets_due_;
   Heard heard_;
   bool fast_ = false;
   bool curious_ = false;  // an event asks for looks that have not been asked for yet

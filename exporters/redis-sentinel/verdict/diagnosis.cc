@@ -11,8 +11,6 @@ namespace {
 
 // A promoted replica is announced within this time.
 constexpr Duration kAnnouncedWithin = std::chrono::seconds(10);
-// As long as RedisDatasetReset fires.
-constexpr Duration kShowDataLossFor = std::chrono::minutes(5);
 // Clients find a new master sooner than this after a failover.
 constexpr Duration kClientsFollowWithin = std::chrono::minutes(1);
 // A counter that has risen in so many polls shows a lasting fault.
@@ -188,7 +186,8 @@ bool IsRetired(const SetSnapshot& set, const std::string& name) {
     return matches(reported.master.address) || (reported.address && matches(*reported.address)) ||
            std::ranges::any_of(reported.replicas, matches, &Instance::address);
   };
-  return !set.views.empty() && set.nodes.Answer(name) == nullptr && std::ranges::none_of(set.views, lists_it);
+  const bool is_gone = set.nodes.Answer(name) == nullptr || IsForeign(set.nodes.all, name);
+  return !set.views.empty() && is_gone && std::ranges::none_of(set.views, lists_it);
 }
 
 std::vector<std::string> MemberNodes(const SetSnapshot& set) {

@@ -33,7 +33,7 @@ std::vector<std::string> LoopbackAnnouncers(const SetSnapshot& set);
 
 // The nodes other than the announced master that hold this set's data and accept writes.
 std::vector<std::string> OtherMasters(const WatchedNodes& nodes);
-// Whether the node neither responds nor is listed by any Sentinel, like the former address of a container.
+// Whether no Sentinel lists the address and no server of this set has it, like the former address of a container.
 bool IsRetired(const SetSnapshot& set, const std::string& name);
 
 // One name for each server of the set. Removed and foreign nodes, and the old addresses of moved ones, are left out.

@@ -44,6 +44,7 @@ class FailoverProgress {
   bool ObserveEvent(const RedisEvidence& evidence, const EventLook& look, const Membership& members);
   void ObserveSentinelStart(const std::string& sentinel, Instant at) { pause_.ObserveStart(sentinel, at); }
   void MasterChanged() { state_ = {}; }
+  void RecallFailedPromotion() { state_.promotion_failed = true; }
 
   // The change that an event announces.
   MasterChange ChangeOf(const RedisEvidence& evidence, const SentinelEvent& event) const;

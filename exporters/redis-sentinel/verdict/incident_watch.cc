@@ -1,5 +1,6 @@
 #include "exporters/redis-sentinel/verdict/set_parts.h"
 
+#include <cstdlib>
 #include <map>
 
 #include "exporters/redis-sentinel/causes.h"
@@ -34,18 +35,48 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, bool is
   if (restarted) incidents_.Happened("restart", look.node, now.Unix(at));
   if (is_cache_) return restarted;
   const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_master && IsLoadedMaster(info);
-  if (node.dataset.Step(info, in_use, at)) {
-    node.lost_data = at;
+  const bool lost_keys = node.dataset.Step(info, in_use, at, served_);
+  if (is_master && IsLoadedMaster(info) && node.dataset.last()) RecordServed(*node.dataset.last());
+  if (is_master && std::exchange(has_restored_loss_, false)) {
+    node.dataset.WentBack();
+    node.lost_data = lost_data_;
+  }
+  if (lost_keys) {
+    node.lost_data = lost_data_ = at;
     incidents_.Happened("dataset_reset", look.node, now.Unix(at));
     return true;
   }
   if (const auto loss = restarted ? LostInRestart(look, node) : std::nullopt) {
     node.dataset.WentBack();
-    node.lost_data = at;
+    node.lost_data = lost_data_ = at;
     incidents_.Happened("older_data", look.node, now.Unix(at));
     incidents_.Lost("older_data", *loss);
   }
   return restarted;
+}
+
+void IncidentWatch::RecordServed(const Dataset& dataset) {
+  const bool is_similar = served_ && served_->replication_id == dataset.replication_id &&
+                          std::abs(dataset.keys - keys_at_revision_) <= keys_at_revision_ / 4;
+  served_ = dataset;
+  if (is_similar) return;
+  keys_at_revision_ = dataset.keys;
+  ++dataset_revision_;
+}
+
+JsonValue IncidentWatch::Save(const Now& now) const {
+  JsonObject saved;
+  if (served_) saved.emplace_back("served", ToJson(*served_));
+  if (lost_data_) saved.emplace_back("lost_unix_seconds", now.Unix(*lost_data_));
+  return saved;
+}
+
+void IncidentWatch::Restore(JsonView saved, const Now& now) {
+  if (is_cache_) return;
+  served_ = ReadDataset(saved["served"]);
+  const std::optional<double> lost = saved["lost_unix_seconds"].Number();
+  has_restored_loss_ = lost && std::abs(now.unix_seconds - *lost) < Seconds(kShowDataLossFor);
+  if (has_restored_loss_) lost_data_ = now.AtUnix(*lost);
 }
 
 void IncidentWatch::ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now) {

@@ -28,6 +28,8 @@ class NodeRegistry {
   void Observe(const RedisEvidence& evidence, const NodeLook& look, Result result, Standing standing);
   // The Sentinels now send clients to `name`. `promoted`: it succeeds a known master.
   void MarkAnnounced(const std::string& name, bool promoted);
+  void TrustRenames();
+  bool renames_work() const { return renames_work_; }
 
   const NodesByName& all() const { return nodes_; }
   WatchedNode* Find(const std::string& name);

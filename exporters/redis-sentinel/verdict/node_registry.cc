@@ -172,7 +172,10 @@ void NodeRegistry::TraceLineage(const Info& info, Standing standing, Instant at,
 void NodeRegistry::MarkAnnounced(const std::string& name, bool promoted) {
   WatchedNode& master = nodes_[name];
   master.lineage.was_announced = true;
-  if (!promoted || !master.renames) return;
+  if (promoted && master.renames) TrustRenames();
+}
+
+void NodeRegistry::TrustRenames() {
   renames_work_ = true;
   for (auto& [other, node] : nodes_) node.renames = false;
 }

@@ -22,9 +22,10 @@ NodeRegistry::Standing StandingOf(const Membership& members, const std::string& 
   return members.standalone || !members.sentinels.Fresh(now).empty() ? kAnnounced : kAnnouncedUnconfirmed;
 }
 
-std::set<std::string> ConfiguredSentinels(const DeploymentOptions& options) {
+std::set<std::string> SeedsOf(const DeploymentOptions& options) {
   std::set<std::string> names;
   for (auto& sentinel : options.sentinels) names.insert(ToText(HostPort{sentinel.host, sentinel.port}));
+  for (auto& server : options.servers) names.insert(ToText(server));
   return names;
 }
 
@@ -43,6 +44,7 @@ void ReplicationSet::Configure(const DeploymentOptions& options) {
     split_brain_ = {};
   }
   options_ = options;
+  if (!HasSameSeeds()) incidents_.ForgetDataset();
   members_.standalone = options.standalone();
   for (auto& server : options.servers)
     if (!members_.names.Of(server).IsExpanded()) members_.nodes.List(server, "", {});
@@ -131,13 +133,24 @@ void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, cons
   split_brain_.ObserveSentinels(members_, e.end, service());
 }
 
+void ReplicationSet::RecordFoundThrough() {
+  const std::set<std::string> seeds = SeedsOf(options_);
+  found_through_revision_ += std::exchange(found_through_, seeds) != seeds;
+}
+
+// If the operator has taken servers out of the configuration, what is remembered may describe another Redis.
+bool ReplicationSet::HasSameSeeds() const {
+  return !found_through_.empty() && std::ranges::includes(SeedsOf(options_), found_through_);
+}
+
+void ReplicationSet::RecallNode(const HostPort& address, Instant at) {
+  if (options_.servers.size() == 1 && HasSameSeeds()) members_.nodes.List(address, "", at);
+}
+
 // After a restart of the exporter, only the state file knows where a master is that the Sentinels have forgotten.
 void ReplicationSet::RecallMaster(Instant at) {
   const auto address = ParseHostPort(service().last_holder());
-  // If the operator has taken Sentinels out of the configuration, those may still monitor it.
-  const bool has_same_sentinels =
-      !found_through_.empty() && std::ranges::includes(ConfiguredSentinels(options_), found_through_);
-  if (!address.ok() || !has_same_sentinels) return;
+  if (!address.ok() || !HasSameSeeds()) return;
   members_.nodes.List(*address, "", at);
   members_.announcement.Rename(ToText(*address));
 }
@@ -145,10 +158,7 @@ void ReplicationSet::RecallMaster(Instant at) {
 void ReplicationSet::ObserveView(const RedisEvidence& e, const SentinelLook& look, const MasterView& reported, const Now& now) {
   const SentinelView* view = members_.sentinels.Observe(e, look, reported);
   if (view == nullptr) return;
-  if (auto configured = ConfiguredSentinels(options_); configured != found_through_) {
-    found_through_ = std::move(configured);
-    ++found_through_revision_;
-  }
+  RecordFoundThrough();
   if (reported.address) members_.nodes.List(*reported.address, "", e.end);
   members_.nodes.List(reported.master.address, reported.master.run_id, e.end);
   for (auto& replica : reported.replicas) members_.nodes.List(replica.address, replica.run_id, e.end);
@@ -235,6 +245,7 @@ void ReplicationSet::FollowMajority(Instant at, const Now& now) {
 }
 
 void ReplicationSet::FollowRoles(Instant at, const Now& now) {
+  RecordFoundThrough();
   ListServers(options_, at, members_);
   for (auto& name : members_.nodes.DropUnlisted(announced(), at)) split_brain_.Forget(name);
   // A name that has turned out to be that of several nodes does not say which of them was the master.
@@ -262,7 +273,7 @@ void ReplicationSet::ChangeMaster(const MasterChange& change, const FailoverProg
 
   members_.announcement.Follow(change.to, replaced, change.end);
   members_.nodes.MarkAnnounced(change.to, replaced);
-  failover_.MasterChanged();
+  if (replaced || !is_first) failover_.MasterChanged();
   if (auto& last_poll = members_.nodes.Of(change.to).last) history_.ObserveSuccessor(*last_poll, change.end, service());
   availability_.EnterMaster(change, is_first, ContextAt(now));
 }
@@ -313,18 +324,25 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
   return set;
 }
 
-JsonObject ReplicationSet::Save() const {
+JsonObject ReplicationSet::Save(const Now& now) const {
   return {{"change", history_.Save()},
           {"told", members_.announcement.Save()},
           {"servers", size_.Save()},
+          {"data", incidents_.Save(now)},
+          {"renames_work", members_.nodes.renames_work()},
+          {"promotion_failed", failover_.state().promotion_failed},
           {"found_through", JsonArray(found_through_.begin(), found_through_.end())}};
 }
 
-void ReplicationSet::Restore(JsonView saved) {
+void ReplicationSet::Restore(JsonView saved, const Now& now) {
   history_.Restore(saved["change"]);
   members_.announcement.Restore(saved["told"]);
   size_.Restore(saved["servers"]);
   for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
+  if (!HasSameSeeds()) return;
+  incidents_.Restore(saved["data"], now);
+  if (saved["renames_work"].Bool() == true) members_.nodes.TrustRenames();
+  if (saved["promotion_failed"].Bool() == true) failover_.RecallFailedPromotion();
 }
 
 int ReplicationSet::saved_revision() const {

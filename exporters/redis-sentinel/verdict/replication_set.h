@@ -35,12 +35,17 @@ class ReplicationSet {
   const std::optional<WriteRoute>& route() const { return route_; }  // The address that clients use.
 
   // The state that survives a restart in addition to that of the service.
-  JsonObject Save() const;
-  void Restore(JsonView saved);
+  JsonObject Save(const Now& now) const;
+  void Restore(JsonView saved, const Now& now);
+  // Takes a node from the state file. Without Sentinel, nothing else lists one that is down.
+  void RecallNode(const HostPort& address, Instant at);
+  int dataset_revision() const { return incidents_.dataset_revision(); }
   int saved_revision() const;
 
  private:
   void ConfigureRoute();
+  void RecordFoundThrough();
+  bool HasSameSeeds() const;
   void RecallMaster(Instant at);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);
@@ -64,6 +69,6 @@ class ReplicationSet {
   SetSize size_;
   SplitBrainWatch split_brain_;
   Disagreement disagreement_;
-  std::set<std::string> found_through_;  // The configured Sentinels when one last reported this master.
+  std::set<std::string> found_through_;  // The configured Sentinels or servers when one last reported this master.
   int found_through_revision_ = 0;
 };

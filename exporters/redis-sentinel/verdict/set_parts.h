@@ -22,7 +22,10 @@
 class IncidentWatch {
  public:
   IncidentWatch();
-  void Configure(const DeploymentOptions& options) { is_cache_ = options.persistence == "none"; }
+  void Configure(const DeploymentOptions& options) {
+    is_cache_ = options.persistence == "none";
+    if (is_cache_) ForgetDataset();
+  }
 
   // `node` still holds the previous poll. Returns true if the master restarted or the node lost its data.
   bool ObserveNode(const NodeLook& look, WatchedNode& node, bool is_master, Instant at, const Now& now);
@@ -30,9 +33,23 @@ class IncidentWatch {
 
   const Incidents& incidents() const { return incidents_; }
 
+  // The master's data set and its latest loss survive a restart, as a JSON object.
+  JsonValue Save(const Now& now) const;
+  void Restore(JsonView saved, const Now& now);
+  void ForgetDataset() { served_.reset(); }
+  // Grows when the data set has another history, or its size has changed by a quarter.
+  int dataset_revision() const { return dataset_revision_; }
+
  private:
+  void RecordServed(const Dataset& dataset);
+
   Incidents incidents_;
-  bool is_cache_ = false;  // A cache may come back empty.
+  std::optional<Dataset> served_;  // Of the master, at whatever address it was.
+  long long keys_at_revision_ = 0;
+  int dataset_revision_ = 0;
+  std::optional<Instant> lost_data_;
+  bool has_restored_loss_ = false;  // The next poll of the master takes it over.
+  bool is_cache_ = false;           // A cache may come back empty.
 };
 
 // Records each change of master in the service, and measures the phases and the data loss of the last one. Much of that

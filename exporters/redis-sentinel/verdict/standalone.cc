@@ -10,6 +10,19 @@ bool AllPolled(const NodesByName& nodes) {
   return std::ranges::all_of(nodes, [](auto& item) { return item.second.last.has_value(); });
 }
 
+// A container returns at another address. So each of `new_addresses` replaces one that has gone, the oldest first.
+void ReplaceMoved(const std::string& source, std::size_t new_addresses, Instant at, Membership& members) {
+  const NodesByName& nodes = members.nodes.all();
+  std::vector<std::string> gone;
+  for (auto& [name, node] : nodes) {
+    const bool is_vacated = node.info() == nullptr || IsSame(nodes, name, source) || IsForeign(nodes, name);
+    if (node.listed != at && name != members.master() && is_vacated) gone.push_back(name);
+  }
+  std::ranges::stable_sort(gone, {}, [&](auto& name) { return nodes.at(name).listed; });
+  gone.resize(std::min(gone.size(), new_addresses));
+  for (auto& name : gone) members.nodes.Find(name)->was_replaced = true;
+}
+
 }  // namespace
 
 void ListServers(const DeploymentOptions& options, Instant at, Membership& members) {
@@ -34,8 +47,10 @@ void ListServers(const DeploymentOptions& options, Instant at, Membership& membe
     // Another host's loopback address would lead the exporter to its own host.
     if (!IsLoopback(ToText(address)) || IsLoopback(source)) nodes.List(address, "", at);
   };
+  const std::size_t known = nodes.all().size();
   if (info->master) list(*info->master);
   if (info->replicas) std::ranges::for_each(*info->replicas, list, &AttachedReplica::address);
+  ReplaceMoved(source, nodes.all().size() - known, at, members);
 }
 
 std::optional<MasterChange> NewMaster(const Membership& members, bool master_is_down, const std::string& last_holder,

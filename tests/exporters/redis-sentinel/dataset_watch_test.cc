@@ -60,13 +60,28 @@ TEST(DatasetWatch, WithoutKeysNothingIsKnown) {
   EXPECT_FALSE(watch.Step(MasterInfo(0, "b", "2"), true, At(1)));
 }
 
-// Overnight sessions expire; that a replica then comes back as a new process is no loss.
-TEST(DatasetWatch, WhoWasAwayForLongIsNotJudged) {
-  for (double away : {119.0, 121.0}) {
+TEST(DatasetWatch, KeysThatClientsDeletedMeanwhileAreNotLost) {
+  Info reloaded = MasterInfo(0, "b", "2");
+  reloaded.aof_enabled = false;
+  reloaded.loaded_keys = 1000;
+  for (const Info& returned : {ReplicaInfo(5000, "a", "2"), reloaded}) {
     DatasetWatch watch;
-    watch.Step(With(1000, ReplicaInfo(1000)), true, At(0));
-    EXPECT_EQ(watch.Step(With(400, ReplicaInfo(5000, "a", "2")), true, At(away)), away < 120);
+    watch.Step(With(1000, MasterInfo(1000)), true, At(0));
+    EXPECT_FALSE(watch.Step(With(400, returned), true, At(60)));
   }
+}
+
+TEST(DatasetWatch, ExpiredKeysAreNotLostButWipedSessionsAre) {
+  Info sessions = MasterInfo();
+  sessions.databases = {{0, 1000, 990}};
+  for (double away : {30, 86400})
+    for (int expired : {0, 990}) {
+      DatasetWatch watch;
+      watch.Step(sessions, true, At(0));
+      Info returned = With(10, MasterInfo(0, "b", "2"));
+      returned.expired_keys_at_load = expired;
+      EXPECT_EQ(watch.Step(returned, true, At(away), watch.last()), expired == 0) << away;
+    }
 }
 
 }  // namespace dataset_watch_test

@@ -194,8 +194,9 @@ struct Replay {
     for (auto& e : all) Step(e);
   }
   // Only the state file survives. The new process has the same options.
-  void RestartExporter() {
+  void RestartExporter(double away_seconds = 0) {
     const std::string saved = deployment.Save(NowAt(end));
+    end += away_seconds;
     deployment = Deployment(deployment.options());
     EXPECT_TRUE(deployment.Restore(saved, NowAt(end)).ok());
   }

@@ -76,6 +76,14 @@ std::vector<Truth> Truths() {
          if (Once(t, 0)) Kill(s, 0);
          if (Once(t, 1)) s.Restart(s.nodes[0]);
        }},
+      {"the master returns empty, and wipes its replicas", [](auto& s) { s.down_after = 30; },
+       [](auto& s, double t) {
+         if (Once(t, 0)) Kill(s, 0);
+         if (!Once(t, 14)) return;
+         s.Restart(s.nodes[0]);
+         s.nodes[0].keys = 0;
+         for (int i : {1, 2}) s.Follow(s.nodes[i], s.nodes[0]);
+       }},
       {"the master freezes for 15 s", Nothing, [](auto& s, double t) { s.nodes[0].frozen = t < 15; }},
       {"the master freezes for 10 s, and nobody minds", [](auto& s) { s.down_after = 30; },
        [](auto& s, double t) { s.nodes[0].frozen = t < 10; }},
@@ -423,5 +431,60 @@ TEST_P(RedisSimulation, ReportsMatchTheSimulation) {
   for (auto& [what, n] : wrong) ADD_FAILURE() << what << ", in " << n << " worlds";
 }
 INSTANTIATE_TEST_SUITE_P(All, RedisSimulation, testing::Range(0, static_cast<int>(Truths().size())));
+
+// The exporter is killed at one time, and starts again at another.
+struct Absence {
+  double from, until;
+  bool keeps_state;
+};
+
+// Whether the service is up, its master, and the grade of its status, well after the last change.
+std::string SettledVerdict(const Truth& truth, std::optional<Absence> absence, unsigned seed) {
+  constexpr double kSettled = 100;
+  SimulatedSite site;
+  truth.before(site);
+  Watcher watcher(site, {}, seed);
+  std::optional<std::string> state_file;
+  int saved_revision = 0;
+  for (int tick = 0; tick < kSettled / kTick; ++tick) {
+    const double t = tick * kTick;
+    if (t >= kChange) truth.then(site, t - kChange);
+    site.Tick(t);
+    if (absence && t >= absence->until) {
+      watcher.Restart(absence->keeps_state ? state_file : std::nullopt, t);
+      absence.reset();
+    }
+    if (absence && t >= absence->from) continue;
+    watcher.Tick(t);
+    const int revision = watcher.deployment().saved_revision();
+    if (std::exchange(saved_revision, revision) != revision) state_file = watcher.deployment().Save(watcher.Time(t));
+  }
+  if (watcher.set() == nullptr) return "no master";
+  const SetSnapshot set = watcher.set()->Snapshot(watcher.Time(kSettled));
+  const ReportCard card = DescribeMaster(set, "").now;
+  return testing::PrintToString(
+      std::tuple(set.headline.up, set.headline.split_brain, set.nodes.announced, static_cast<int>(card.grade)));
+}
+
+TEST(RedisMemory, ARestartWithTheStateFileDoesNotChangeTheSettledVerdict) {
+  std::mt19937 random(1);
+  for (const Truth& truth : Truths()) {
+    const std::string expected = SettledVerdict(truth, std::nullopt, 0);
+    for (unsigned seed = 0; seed < 6; ++seed) {
+      const double until = std::uniform_real_distribution(kChange, 38.0)(random);
+      const double from = std::uniform_real_distribution(kChange - 4, until)(random);
+      EXPECT_EQ(SettledVerdict(truth, Absence{from, until, true}, seed), expected)
+          << truth.name << ", absent from " << from << " until " << until;
+    }
+  }
+}
+
+TEST(RedisMemory, TheOrderOfTheFirstResponsesDoesNotChangeTheSettledVerdict) {
+  for (const Truth& truth : Truths()) {
+    const Absence late{0, kChange + 32, false};
+    const std::string expected = SettledVerdict(truth, late, 0);
+    for (unsigned seed = 1; seed < 6; ++seed) EXPECT_EQ(SettledVerdict(truth, late, seed), expected) << truth.name;
+  }
+}
 
 }  // namespace simulation_test

@@ -20,6 +20,7 @@ struct SimulatedNode {
   bool ours = true;   // False for a server of another deployment.
   int priority = 100;
   long long offset = 1000;
+  long long keys = 100;
   std::string follows = {};  // Set if it replicates a master of another deployment.
 
   bool Answers() const { return alive && !frozen; }
@@ -93,6 +94,7 @@ class SimulatedSite {
     node.master = false;
     node.history = of.history;
     node.before = of.before;
+    node.keys = of.keys;
   }
   void Restart(SimulatedNode& node) {
     node.run += "'";

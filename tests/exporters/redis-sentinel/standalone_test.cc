@@ -137,6 +137,56 @@ TEST(Standalone, AReplicaThatIsDownRemainsATargetAfterARestart) {
 
 const std::string kPods = "pods:6379", kNewPod = "10.88.0.19:6379";
 
+TEST(Standalone, ARememberedReplicaIsMissingUntilAnotherTakesItsPlace) {
+  Servers servers({k1});
+  servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  servers.RestartExporter(86400);
+  servers.Run({{k1, MasterInfo()}});
+  EXPECT_EQ(servers.Value("redis_sentinel_known_replicas", kName), 1);
+  EXPECT_EQ(servers.Status().now.grade, Grade::kWarn);
+  servers.Run({{k1, MasterOf(k3)}, {k3, ReplicaOf(k1)}});
+  EXPECT_EQ(servers.Status().now.grade, Grade::kGood);
+}
+
+TEST(Standalone, ContainersThatSwapOrChangeTheirAddressesLeaveNothingBehind) {
+  for (bool restarts : {false, true})
+    for (bool swaps : {false, true}) {
+      Servers servers({k1});
+      servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+      servers.Run({});
+      if (restarts) servers.RestartExporter();
+      std::map<std::string, Info> running = {{k1, MasterOf(k3)}, {k3, ReplicaOf(k1)}};
+      if (swaps) running[k2] = MasterInfo(1000, "a", RunOf(k1));
+      servers.Run(running);
+      EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k1, k3));
+      EXPECT_EQ(servers.deployment.discovered().all().size(), 1u);
+      EXPECT_EQ(servers.Status().now.grade, Grade::kGood);
+    }
+}
+
+Info Holding(long long keys, Info info) {
+  info.databases = {{0, keys}};
+  return info;
+}
+
+TEST(Standalone, AWipedMasterIsNoticedAfterALongAbsenceAndAFurtherRestart) {
+  Servers servers({k1});
+  servers.Run({{k1, Holding(5000, MasterInfo())}});
+  for (double away : {86400, 10, 300}) {
+    servers.RestartExporter(away);
+    servers.Run({{k1, Holding(1, MasterInfo(0, "b", "restarted"))}});
+    EXPECT_EQ(servers.Status().now.runbook, away == 300 ? "" : "RedisDatasetReset") << away;
+  }
+}
+
+TEST(Standalone, TheStateOfAnotherServerIsNotApplied) {
+  Servers before({k1}), after({k3});
+  before.Run({{k1, Holding(5000, MasterOf(k2))}, {k2, ReplicaOf(k1)}});
+  ASSERT_TRUE(after.deployment.Restore(before.deployment.Save(NowAt(before.end)), NowAt(0)).ok());
+  after.Run({{k3, Holding(1, MasterInfo(0, "b"))}});
+  EXPECT_EQ(after.Status().now.grade, Grade::kGood);
+}
+
 void Resolve(Servers& servers, const std::optional<std::vector<std::string>>& nodes) {
   NameLook look{Address(kPods), nodes, true};
   if (nodes)

@@ -49,6 +49,16 @@ class Watcher {
     for (auto e = waiting_.begin(); e != waiting_.end() && e->first <= t; e = waiting_.erase(e))
       deployment_.Step(e->second, Time(e->first));
   }
+  // Starts over with this state file, or with none. The servers first respond in a random order.
+  void Restart(const std::optional<std::string>& saved, double t) {
+    deployment_ = Deployment(Options());
+    EXPECT_TRUE(!saved || deployment_.Restore(*saved, Time(t)).ok());
+    waiting_.clear();
+    heard_ = site_.events.size();
+    for (auto& node : site_.nodes) node_eyes_[node.address] = {.busy = t + 2 * Random()};
+    for (auto& sentinel : site_.sentinels) sentinel_eyes_[sentinel.address] = {.busy = t + 2 * Random()};
+    sentinel_eyes_[kAnySentinel] = {.busy = t + 2 * Random()};
+  }
   // The exporter's wall clock may be wrong.
   Now Time(double t) const { return {At(t), kOrigin + t - (own_.clock && t > own_.from ? 60 : 0)}; }
   const Deployment& deployment() const { return deployment_; }
@@ -124,7 +134,7 @@ class Watcher {
         info.link_up = true;
         info.master = Address(node.follows);
       }
-      info.databases = std::vector<Database>{{0, node.ours ? 100 : 7, 0}};
+      info.databases = std::vector<Database>{{0, node.ours ? node.keys : 7, 0}};
       if (!node.ours) info.uptime = std::chrono::hours(1);
       info.aof_write_ok = !node.disk_full;
       info.aof_enabled = true;
