@@ -42,7 +42,7 @@ bool MustServeApplication(const Deployment& deployment, const std::string& maste
   const auto set = deployment.sets().find(master);
   if (set == deployment.sets().end()) return false;
   const Info* info = set->second.members().nodes.Of(node).info();
-  if (info == nullptr) return false;
+  if (info == nullptr || info->loading == true) return false;
   const std::optional<WriteRoute>& route = set->second.route();
   if (node == set->second.announced()) return !route;
   const bool may_be_promoted =
@@ -58,6 +58,7 @@ Next ClientEye::Look(const Deadline& deadline) {
   const std::optional<absl::Status> status = Connect(deadline);
   if (!status) return {.status = {}, .at = begin + kNewClientRetry, .tried = false};
   if (!status->ok()) failed_ = begin;
+  if (absl::IsDeadlineExceeded(*status)) failed_.reset();  // A slow server gets no more logins than a healthy one.
   const bool retries = failed_ && begin - *failed_ < kRetryFor;
   next_ = {.status = *status, .at = begin + (retries ? std::min(interval_, kNewClientRetry) : interval_)};
   return next_;

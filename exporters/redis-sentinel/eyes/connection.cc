@@ -1,6 +1,8 @@
 #include "exporters/redis-sentinel/eyes/connection.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
 
 #include <algorithm>
 
@@ -21,6 +23,12 @@ bool EndsSession(const std::string& line) {
 RedisConnectionOptions WithoutTlsOnSockets(RedisConnectionOptions options) {
   if (IsUnixSocket(options.stream.host)) options.stream.tls.reset();
   return options;
+}
+
+// Whether the peer's host has acknowledged all that was sent over TCP.
+bool WasDelivered(int fd) {
+  int unacknowledged_bytes = 0;
+  return ioctl(fd, SIOCOUTQ, &unacknowledged_bytes) == 0 && unacknowledged_bytes == 0;
 }
 
 }  // namespace
@@ -58,13 +66,22 @@ absl::Status RedisConnection::Open(const Deadline& deadline) {
   reader_ = RespReader(options_.max_reply_bytes);
   auth_unsent_ = !password_.empty();
   auth_unanswered_ = false;
+  late_replies_ = 0;
   ++sessions_;
+  return absl::OkStatus();
+}
+
+absl::Status RedisConnection::DiscardLateReplies(const Deadline& deadline) {
+  for (; late_replies_ > 0; --late_replies_) {
+    if (const auto reply = Receive(deadline); !reply.ok()) return reply.status();
+    reader_.BeginBatch();
+  }
   return absl::OkStatus();
 }
 
 void RedisConnection::CloseIfEnded() {
   char byte;
-  if (!open()) return;
+  if (!open() || !DiscardLateReplies(Deadline(Clock::now())).ok()) return;
   auto came = stream_.Receive(&byte, 1, Deadline(Clock::now()));
   if (!absl::IsDeadlineExceeded(came.status())) Close();  // or it spoke, though nobody asked
 }
@@ -73,8 +90,8 @@ absl::Status RedisConnection::Send(const Batch& batch, const Deadline& deadline)
   if (auto opened = Open(deadline); !opened.ok()) return opened;
   std::string bytes;
   if (auth_unsent_) {
-    bytes = FormatCommand(options_.user.empty() ? Command{"AUTH", password_}
-                                                : Command{"AUTH", options_.user, password_});
+    const std::string user = options_.user.empty() && names_default_user_ ? "default" : options_.user;
+    bytes = FormatCommand(user.empty() ? Command{"AUTH", password_} : Command{"AUTH", user, password_});
     auth_unsent_ = false;
     auth_unanswered_ = true;
   }
@@ -119,6 +136,7 @@ absl::Status RedisConnection::AwaitAuth(const Deadline& deadline) {
   auth_unanswered_ = false;
   bool failed = reply->type == Reply::kError && !EndsSession(reply->text);
   std::string code = CodeOf(reply->text);
+  if (failed) names_default_user_ = reply->text.find("for the default user") != std::string::npos;
   if (failed && code != "ERR") return Refused(Named(name(), ErrorOf(code + " in response to AUTH")));
   return SessionError(*reply);
 }
@@ -133,6 +151,21 @@ absl::StatusOr<Reply> RedisConnection::Receive(const Deadline& deadline) {
 }
 
 absl::StatusOr<Results> RedisConnection::Run(const Batch& batch, const Deadline& deadline) {
+  auto results = RunKeepingSession(batch, deadline);
+  if (awaits_late_replies()) Close();
+  return results;
+}
+
+absl::StatusOr<Results> RedisConnection::Poll(const Batch& batch, const Deadline& deadline) {
+  constexpr Duration kLateAtMost = std::chrono::seconds(5);  // A proxy acknowledges requests for a dead server, too.
+  auto results = RunKeepingSession(batch, deadline);
+  if (!awaits_late_replies()) return results;
+  const bool is_slow = Clock::now() - caught_up_ < kLateAtMost && (IsUnixSocket(host()) || WasDelivered(fd()));
+  if (!is_slow) Close();
+  return results;
+}
+
+absl::StatusOr<Results> RedisConnection::RunKeepingSession(const Batch& batch, const Deadline& deadline) {
   auto results = Exchange(batch, deadline);
   // Who has lost the network hears nobody.
   if (!results.ok() && OutcomeOf(results.status()) == PollOutcome::kSilent && !HasRoute(host())) return SystemError(name(), ENETUNREACH);
@@ -142,18 +175,24 @@ absl::StatusOr<Results> RedisConnection::Run(const Batch& batch, const Deadline&
 absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Deadline& deadline) {
   CloseIfEnded();
   const bool is_new = !open();
+  if (!awaits_late_replies()) caught_up_ = Clock::now();
   reader_.BeginBatch();
   auto sent = Send(batch, deadline);
   Results results;
   while (open() && results.size() < batch.size()) {
     // After a failed Send only what came before is read: the server may have said why it left.
-    auto reply = Receive(sent.ok() ? deadline : Deadline(Clock::now()));
+    const Deadline until = sent.ok() ? deadline : Deadline(Clock::now());
+    const absl::Status discarded = DiscardLateReplies(until);
+    auto reply = discarded.ok() ? Receive(until) : discarded;
+    if (sent.ok() && absl::IsDeadlineExceeded(reply.status())) {
+      late_replies_ += batch.size() - results.size();
+      return reply.status();
+    }
     if (!reply.ok()) {
       Close();
       if (!sent.ok() && absl::IsDeadlineExceeded(reply.status())) break;
       auto reported = FirstError(results);
-      bool why = !reported.ok() && !absl::IsDeadlineExceeded(reply.status());
-      if (why) return Named(name(), reported);
+      if (!reported.ok()) return Named(name(), reported);
       // A server that speaks TLS alone hangs up on plain text, and does not say why.
       const bool said_nothing = results.empty() && reader_.held() == 0 && ErrorReplyOf(reply.status()).empty();
       const bool hung_up = is_new && said_nothing && absl::IsUnavailable(reply.status());

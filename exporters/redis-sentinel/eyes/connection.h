@@ -21,6 +21,7 @@ using Results = std::vector<absl::StatusOr<Reply>>;  // one per command, in orde
 // What the outcomes say about the server:
 // - A deadline that passes ends the session: an answer that comes late is never taken for the next
 //   one's, and after a cut network a new connection is up before the old one's retransmissions.
+//   Poll() makes an exception for a server that is merely slow.
 // - A session that the server ended while we did not ask (its `timeout`, a restart, CLIENT KILL)
 //   says nothing about now. It is noticed before a batch is sent, and the batch goes over a new
 //   session by the same deadline: whether the server works is what that one shows, and that it is
@@ -43,6 +44,10 @@ class RedisConnection {
   // an error line is its command's alone, see ErrorOf. When the server says why it leaves before it
   // leaves, that is the reason.
   absl::StatusOr<Results> Run(const Batch& batch, const Deadline& deadline);
+  // Run() for a frequent poll. A slow server must not get a new login for each timeout. So if its host has acknowledged
+  // the request, the session is kept for up to 5 s, and the late replies are discarded.
+  absl::StatusOr<Results> Poll(const Batch& batch, const Deadline& deadline);
+  bool awaits_late_replies() const { return open() && late_replies_ > 0; }
 
   // For a session on which the server speaks unasked (PSUBSCRIBE). Send does not wait for answers;
   // Receive gives the next reply, whatever it answers, and DeadlineExceeded, which ends nothing, if
@@ -63,7 +68,9 @@ class RedisConnection {
 
  private:
   absl::Status Open(const Deadline& deadline);
+  absl::StatusOr<Results> RunKeepingSession(const Batch& batch, const Deadline& deadline);
   absl::StatusOr<Results> Exchange(const Batch& batch, const Deadline& deadline);
+  absl::Status DiscardLateReplies(const Deadline& deadline);
   void CloseIfEnded();
   absl::StatusOr<Reply> Next(const Deadline& deadline);
   absl::Status AwaitAuth(const Deadline& deadline);
@@ -77,6 +84,9 @@ class RedisConnection {
   int sessions_ = 0;
   std::string password_;  // of this session
   bool auth_unsent_ = false, auth_unanswered_ = false;
+  bool names_default_user_ = false;  // AUTH then causes no error on a server without a password.
+  std::size_t late_replies_ = 0;
+  Instant caught_up_{};  // When a batch was last sent with no reply outstanding.
   struct Refusal {
     std::string password;  // that we had
     Instant until;

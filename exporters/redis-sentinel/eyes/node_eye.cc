@@ -10,10 +10,6 @@ using namespace std::chrono_literals;
 namespace {
 constexpr Duration kFastInterval = 200ms;
 constexpr Duration kPingAgain = 10min;  // after it was denied
-// A Sentinel promotes with these, in one transaction. Without arguments they do nothing, and need no right: the error
-// tells whether there is such a command.
-constexpr const char* kPromotionCommands[] = {"SLAVEOF", "CONFIG", "CLIENT"};
-
 }  // namespace
 
 NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node,
@@ -24,6 +20,7 @@ NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string nod
       eye_("redis " + node_),
       interval_(interval),
       patience_(patience),
+      has_sentinels_(has_sentinels),
       settings_(read_settings, has_sentinels),
       connection_(std::move(options)) {}
 
@@ -37,6 +34,7 @@ void NodeEye::Recognise(const Info& info) {
   if (info.run_id.empty() || info.run_id == run_id_) return;
   restarts_ += !run_id_.empty();
   run_id_ = info.run_id;
+  if (has_sentinels_) renames_.Begin();
 }
 
 NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
@@ -44,22 +42,21 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   NodeLook look;
   look.node = node_;
   // Nobody asked for anything: it is the end.
-  look.ended = connection_.open() && Deadline(begin).Wait(connection_.fd(), POLLIN) != 0;
+  look.ended = connection_.open() && !connection_.awaits_late_replies() && Deadline(begin).Wait(connection_.fd(), POLLIN) != 0;
   Batch batch = {{"INFO"}};
   const bool ping = save_failed_ && begin >= ping_after_;
   if (ping) batch.push_back({"PING"});
-  const bool names = names_of_ != run_id_;
-  if (names)
-    for (const char* command : kPromotionCommands) batch.push_back({command});
+  renames_.AddTo(batch);
   settings_.AddTo(batch, begin);
   const int before = connection_.sessions();
-  auto results = connection_.Run(batch, deadline);
+  auto results = connection_.Poll(batch, deadline);
   look.status = results.status();
   const Lookup lookup = LookupOf(connection_.host());
   look.has_several_addresses = lookup.has_several_addresses;
   if (!results.ok()) look.name_asked = lookup.asked;
   else if (connection_.sessions() != before) look.others_wait = lookup.others_wait;
   if (results.ok()) {
+    look.renames = renames_.TakeFrom(*results);
     auto info = TakeInfo(results->front());
     if (info.ok() && IsSentinel(*info))
       info = absl::FailedPreconditionError("this is a Sentinel, not a Redis node: use the key 'sentinels' or the "
@@ -67,12 +64,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
     if (info.ok()) Recognise(*(look.info = *std::move(info)));
     else look.status = Named(connection_.name() + ": INFO", info.status());
     if (ping) look.ping = results->at(1).status();
-    if (names)
-      look.renames = std::ranges::any_of(Replies(*results).subspan(1 + ping, std::size(kPromotionCommands)),
-                                         [](auto& reply) { return IsUnknownCommand(reply.status()); });
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
-    if (names) names_of_ = run_id_;
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;
   }
   if (look.info) save_failed_ = look.info->role == Role::kMaster && !look.info->rdb_ok.value_or(true);
@@ -88,12 +81,12 @@ Next NodeEye::Look(const Deadline& deadline) {
   Duration pause = fast ? std::min(interval_, kFastInterval) : interval_;
   // The end of a session that stood is looked into at once. One that is new may be of a server that
   // ends each after its answer.
-  const int fd = connection_.sessions() == before ? connection_.fd() : -1;
+  const int fd = connection_.sessions() == before && !connection_.awaits_late_replies() ? connection_.fd() : -1;
   return {std::move(look.status), begin + pause, fd, POLLIN, true, connection_.asks_again()};
 }
 
 absl::Status NodeEye::Collect(const Deadline& deadline, Samples& out) {
-  const bool waited_for = connection_.open();
+  const bool waited_for = connection_.open() && !connection_.awaits_late_replies();
   const int session = connection_.sessions();
   const Deadline patience = Deadline::In(patience_);
   const bool hurried = deadline.at() < patience.at();

@@ -34,12 +34,13 @@ class NodeEye : public Collector {
   const std::shared_ptr<EyeBoard<RedisEvidence>> board_;
   const std::string node_, eye_;
   const Duration interval_, patience_;
+  const bool has_sentinels_;
   SettingsQuery settings_;
+  RenamesQuery renames_;
   RedisConnection connection_;
   StartTime start_;
   std::string run_id_;
   double restarts_ = 0;
-  std::string names_of_;                // the process that was asked for its commands
   bool save_failed_ = false;            // by the newest answer, of a master
   Instant ping_after_ = Instant::min();
 };

@@ -121,7 +121,7 @@ absl::StatusOr<Results> SentinelEye::Run(const Deadline& deadline) {
   Batch batch = SentinelBatch(names_);
   const auto regular = std::ssize(batch);
   rights_query_.AddTo(batch, now);
-  auto results = connection_.Run(batch, deadline);
+  auto results = connection_.Poll(batch, deadline);
   if (!results.ok()) return results;
   if (const auto settings = rights_query_.TakeFrom(*results, now)) peer_rights_.See(settings->rights, now, kViewPatience);
   results->erase(results->begin() + regular, results->end());

@@ -4,6 +4,13 @@
 
 #include "exporters/redis-sentinel/evidence.h"
 
+namespace {
+
+const Command kPromotionCommands[] = {
+    {"SLAVEOF", "NO", "ONE"}, {"CONFIG", "REWRITE"}, {"CLIENT", "KILL", "TYPE", "normal"}};
+
+}  // namespace
+
 SettingsQuery::SettingsQuery(bool read_settings, bool has_sentinels) : check_rights_(has_sentinels) {
   if (!read_settings) return;
   listings_.push_back({{"CONFIG", "GET", "*"}, ReadSettings});
@@ -20,6 +27,10 @@ void SettingsQuery::Observe(const Info& info) {
   if (!check_rights_ || info.connected_clients > kMaxListedClients) request.reset();
   if (request && !request_) next_.reset();
   request_ = request;
+  const std::string before = std::exchange(run_id_, info.run_id);
+  if (before.empty() || before == run_id_) return;
+  rights_rejected_ = false;
+  for (Listing& listing : listings_) listing.rejected = false;
 }
 
 void SettingsQuery::AddTo(Batch& batch, Instant now) {
@@ -27,18 +38,17 @@ void SettingsQuery::AddTo(Batch& batch, Instant now) {
   for (Listing& listing : listings_) listing.position.reset();
   if (now < next_) return;
   for (Listing& listing : listings_) {
-    if (now < listing.after) continue;
+    if (listing.rejected) continue;
     listing.position = batch.size();
     batch.push_back(listing.command);
   }
-  if (request_ && now >= rights_after_) {
+  if (request_ && !rights_rejected_) {
     rights_position_ = batch.size();
     std::ranges::move(RightsCommands(*request_, sentinel_users_), std::back_inserter(batch));
   }
 }
 
 std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Instant now) {
-  constexpr Duration kAfterRejection = std::chrono::minutes(10);
   auto was_requested = [](const Listing& listing) { return listing.position.has_value(); };
   if (!rights_position_ && std::ranges::none_of(listings_, was_requested)) return {};
   // A node that is loading its data or is busy rejects commands only for the moment.
@@ -49,7 +59,7 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
     if (!listing.position) continue;
     const absl::StatusOr<Reply>& reply = results.at(*listing.position);
     if (reply.ok()) listing.read(*reply, settings);
-    if (is_rejected(reply)) listing.after = now + kAfterRejection;
+    listing.rejected = is_rejected(reply);
   }
   if (rights_position_) {
     const Replies replies = Replies(results).subspan(*rights_position_);
@@ -58,7 +68,28 @@ std::optional<NodeSettings> SettingsQuery::TakeFrom(const Results& results, Inst
     if (sentinel_users_ != presumed)
       next_.reset();
     else if (std::ranges::any_of(replies, is_rejected))
-      rights_after_ = now + kAfterRejection;
+      rights_rejected_ = true;
   }
   return settings;
+}
+
+void RenamesQuery::AddTo(Batch& batch) {
+  position_.reset();
+  if (!method_) return;
+  position_ = batch.size();
+  for (const Command& command : kPromotionCommands) {
+    Command dry_run = {"ACL", "DRYRUN", "default"};
+    dry_run.insert(dry_run.end(), command.begin(), command.end());
+    batch.push_back(method_ == Method::kDryRun ? dry_run : Command{command.front()});
+  }
+}
+
+std::optional<bool> RenamesQuery::TakeFrom(const Results& results) {
+  if (!position_) return {};
+  const Replies replies = Replies(results).subspan(*position_, std::size(kPromotionCommands));
+  if (std::exchange(method_, std::nullopt) == Method::kWithoutArguments)
+    return std::ranges::any_of(replies, [](auto& reply) { return IsUnknownCommand(reply.status()); });
+  if (std::ranges::all_of(replies, [](auto& reply) { return reply.ok(); })) return false;
+  method_ = Method::kWithoutArguments;
+  return {};
 }

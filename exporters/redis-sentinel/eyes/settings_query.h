@@ -7,7 +7,7 @@
 #include "exporters/redis-sentinel/node_settings.h"
 
 // Adds the commands for a node's settings, and for the rights of its Sentinels, to a poll every few seconds. The server
-// logs each command that it rejects, so such a command is repeated only rarely, in case the right was granted since.
+// counts each command that it rejects as an error, so such a command is repeated only after the server has restarted.
 class SettingsQuery {
  public:
   // `has_sentinels`: the node may take part in a failover, so its commands, users and rights matter.
@@ -23,15 +23,30 @@ class SettingsQuery {
   struct Listing {
     Command command;
     void (*read)(const Reply&, NodeSettings&);
-    Instant after = Instant::min();
+    bool rejected = false;
     std::optional<std::size_t> position = {};  // In the current batch.
   };
 
   std::vector<Listing> listings_;
   const bool check_rights_;
-  Instant rights_after_ = Instant::min();
+  std::string run_id_;
+  bool rights_rejected_ = false;
   std::optional<FailoverRequest> request_;  // Absent if the rights are not checked.
   UserNames sentinel_users_ = {"default"};
   std::optional<Instant> next_;
   std::optional<std::size_t> rights_position_;  // In the current batch. The rights come last.
+};
+
+// Finds out whether a node has renamed a command with which the Sentinels promote it. ACL DRYRUN shows without an error
+// that it has not. If that fails, the commands are sent without arguments, and the kind of their error tells.
+class RenamesQuery {
+ public:
+  void Begin() { method_ = Method::kDryRun; }  // Only a restart changes the names.
+  void AddTo(Batch& batch);
+  std::optional<bool> TakeFrom(const Results& results);
+
+ private:
+  enum class Method { kDryRun, kWithoutArguments };
+  std::optional<Method> method_;         // Absent if the result is known.
+  std::optional<std::size_t> position_;  // In the current batch.
 };

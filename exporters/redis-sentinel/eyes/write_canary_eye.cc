@@ -32,8 +32,8 @@ bool WriteCanaryEye::Turn() {
 
 absl::StatusOr<long long> WriteCanaryEye::Write(const Deadline& deadline) {
   const std::string expiry = std::to_string(std::chrono::milliseconds(kTtl).count());
-  auto results = connection_->Run({{"INCR", options_.key}, {"PEXPIRE", options_.key, expiry}},
-                                  deadline);
+  auto results = connection_->Poll({{"INCR", options_.key}, {"PEXPIRE", options_.key, expiry}},
+                                   deadline);
   if (!results.ok()) return results.status();
   for (auto& result : *results)
     if (!result.ok()) return Named(connection_->name(), result.status());

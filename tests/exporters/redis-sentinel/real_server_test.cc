@@ -284,8 +284,9 @@ TEST_F(RealServer, ChecksTheRightsOfTheUserThatTheSentinelsHave) {
   EXPECT_FALSE(poll(rejected, restricted));
 }
 
-TEST(SettingsQuery, RepeatsEachRejectedCommandAfterTenMinutes) {
+TEST(SettingsQuery, RepeatsEachRejectedCommandOnlyAfterARestart) {
   Info replica;
+  replica.run_id = "first";
   replica.role = Role::kReplica;
   SettingsQuery query(true, true);
   query.Observe(replica);
@@ -297,9 +298,58 @@ TEST(SettingsQuery, RepeatsEachRejectedCommandAfterTenMinutes) {
   };
   const Batch all = rejected_at(0min);
   EXPECT_EQ(std::ranges::count(all, Command{"ACL", "LIST"}), 1);
-  EXPECT_TRUE(rejected_at(9min).empty());
-  EXPECT_EQ(rejected_at(10min), all);
-  EXPECT_TRUE(rejected_at(11min).empty());
+  EXPECT_TRUE(rejected_at(24h).empty());
+  replica.run_id = "second";
+  query.Observe(replica);
+  EXPECT_EQ(rejected_at(25h), all);
+  EXPECT_TRUE(rejected_at(26h).empty());
+}
+
+TEST_F(RealServer, ASlowServerGetsNoNewLoginAndItsLateRepliesAreDiscarded) {
+  Server server(Configuration());
+  for (const RedisConnectionOptions& options : {Plain(), Tls()}) {
+    RedisConnection connection(options);
+    ASSERT_TRUE(Await(connection, {{"PING"}}).ok());
+    server.Signal(SIGSTOP);
+    for (int i = 0; i < 3; ++i)
+      EXPECT_TRUE(absl::IsDeadlineExceeded(connection.Poll({{"INFO"}, {"PING"}}, Deadline::In(300ms)).status()));
+    server.Signal(SIGCONT);
+    EXPECT_EQ(connection.Poll({{"PING", "latest"}}, Deadline::In(5s)).value().at(0)->text, "latest");
+    EXPECT_EQ(connection.sessions(), 1);
+  }
+}
+
+TEST_F(RealServer, ANeedlessPasswordCausesOnlyOneError) {
+  Server server(absl::StrFormat("port %d\n", port_));
+  RedisConnectionOptions options = Plain();
+  options.user.clear();
+  RedisConnection connection(options);
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(ErrorCount(TakeInfo(Await(connection, {{"INFO"}}).value().at(0)).value(), "ERR"), 1);
+    connection.Close();
+  }
+}
+
+TEST_F(RealServer, RenamedCommandsAreFoundAndTheirAbsenceCausesNoError) {
+  for (bool renamed : {false, true})
+    for (const std::string user : {"checker", "exporter"}) {
+      Server server(Configuration() + "user checker on >hunter2 -@all +info +acl|dryrun\n" +
+                    (renamed ? "rename-command CONFIG hidden\n" : ""));
+      RedisConnectionOptions options = Plain();
+      options.user = user;
+      RedisConnection connection(options);
+      RenamesQuery query;
+      query.Begin();
+      std::optional<bool> found;
+      for (int poll = 0; poll < 2 && !found; ++poll) {
+        Batch batch = {{"INFO"}};
+        query.AddTo(batch);
+        found = query.TakeFrom(Await(connection, batch).value());
+      }
+      EXPECT_EQ(found, renamed) << user;
+      const Info info = TakeInfo(Await(connection, {{"INFO"}}).value().at(0)).value();
+      EXPECT_EQ(info.errors_total.value().empty(), !renamed && user == "checker");
+    }
 }
 
 }  // namespace real_server_test
