@@ -1,8 +1,10 @@
 #include "exporters/redis-sentinel/causes.h"
 
+#include <map>
+
 namespace {
 
-// Runbooks.
+// Alerts and their runbooks.
 constexpr char kWritesRefused[] = "RedisWritesRefused";
 constexpr char kNoMaster[] = "RedisNoMaster";
 constexpr char kFailoverNotPossible[] = "RedisFailoverNotPossible";
@@ -10,194 +12,447 @@ constexpr char kNobodyLooking[] = "RedisNobodyLooking";
 constexpr char kWriteRouteDown[] = "RedisWriteRouteDown";
 constexpr char kReplicaMissing[] = "RedisReplicaMissing";
 constexpr char kReplicaListWrong[] = "RedisReplicaListWrong";
+constexpr char kNeedsAttention[] = "RedisNeedsAttention";
 
 }  // namespace
 
 constexpr Cause kNotRunning{"not_running", "the connection is refused, so Redis is not running", "Start Redis there.",
-                            kNoMaster};
-constexpr Cause kMasterUnresponsive{"silent", "it does not respond", "", kNoMaster};
-constexpr Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster};
+                            kNoMaster, FaultLevel::kOutage};
+constexpr Cause kMasterUnresponsive{"silent", "it does not respond", "", kNoMaster, FaultLevel::kOutage};
+constexpr Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
+                           FaultLevel::kOutage};
 
 constexpr Cause kBusy{"busy", "a script or a module command blocks it",
-                      "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster};
+                      "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster,
+                      FaultLevel::kOutage};
 constexpr Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
-                                "Start its host or container, or restore its DNS record.", kNoMaster};
-constexpr Cause kEmptied{"emptied", "it has lost at least half of its keys, and another node still has them",
+                                "Start its host or container, or restore its DNS record.", kNoMaster,
+                                FaultLevel::kOutage};
+constexpr Cause kEmptied{"emptied",
+                         "it has lost at least half of its keys, and another node still has them",
                          "Do not make it a master. Save the data of the node with the most keys, and promote that one.",
-                         "RedisDatasetReset"};
+                         "RedisDatasetReset",
+                         FaultLevel::kOutage,
+                         kNoMaster};
 
 constexpr Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
-                                    "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster};
+                                    "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster,
+                                    FaultLevel::kOutage};
 constexpr Cause kNotAccepting{
     "not_accepting",
     "it accepts no new connections: it is out of file descriptors, bind changed, or a firewall blocks them",
-    "Read its log, and try redis-cli from a client's host.", kNoMaster};
-constexpr Cause kApplicationRejected{"application_rejected", "it rejects the application's user or password",
-                                     "Check ACL LOG there. Users are not replicated.", "RedisClientsRefused"};
-constexpr Cause kApplicationFails{"application_fails", "the application's command fails there",
+    "Read its log, and try redis-cli from a client's host.", kNoMaster, FaultLevel::kOutage};
+constexpr Cause kApplicationRejected{"application_rejected",
+                                     "it rejects the application's user or password",
+                                     "Check ACL LOG there. Users are not replicated.",
+                                     "RedisClientsRefused",
+                                     FaultLevel::kOutage,
+                                     kNoMaster};
+constexpr Cause kApplicationFails{"application_fails",
+                                  "the application's command fails there",
                                   "Check ACL LOG there, and run the command as the application.",
-                                  "RedisClientsRefused"};
+                                  "RedisClientsRefused",
+                                  FaultLevel::kOutage,
+                                  kNoMaster};
 constexpr Cause kNewClientUnchecked{
     "new_client_unchecked",
     "the exporter's login fails on a new connection, so it is unknown whether clients can connect",
-    "Correct the exporter's password, certificate or rights.", kNobodyLooking};
+    "Correct the exporter's password, certificate or rights.", kNobodyLooking, FaultLevel::kDanger};
 
-constexpr Cause kRouteRefused{"route_refused",
-                              "the connection is refused, so no proxy is running or the Service has no endpoint",
-                              "Start the proxy, or check the Service's selector.", kWriteRouteDown};
+constexpr Cause kRouteRefused{
+    "route_refused", "the connection is refused, so no proxy is running or the Service has no endpoint",
+    "Start the proxy, or check the Service's selector.", kWriteRouteDown, FaultLevel::kOutage};
 constexpr Cause kRouteSilent{"route_silent", "no server responds behind it, or its name does not resolve",
-                             "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown};
+                             "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown,
+                             FaultLevel::kOutage};
 constexpr Cause kRouteRejects{"route_rejects", "the server behind it is loading, busy or cut off from its master", "",
-                              kWriteRouteDown};
+                              kWriteRouteDown, FaultLevel::kOutage};
 constexpr Cause kRouteToReplica{"route_to_replica", "it sends clients to a replica, where writes fail",
-                                "Make the proxy or Service select only the master.", kWriteRouteDown};
-constexpr Cause kRouteToOtherMaster{"route_to_other_master",
-                                    "it sends clients to a server other than the master, where their writes are lost",
-                                    "Remove that server from the proxy or Service.", kWriteRouteDown};
+                                "Make the proxy or Service select only the master.", kWriteRouteDown,
+                                FaultLevel::kOutage};
+constexpr Cause kRouteToOtherMaster{
+    "route_to_other_master", "it sends clients to a server other than the master, where their writes are lost",
+    "Remove that server from the proxy or Service.", kWriteRouteDown, FaultLevel::kOutage};
 
 constexpr Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's login or command",
-                                  "Correct the exporter's user or password for Redis.", kNobodyLooking};
+                                  "Correct the exporter's user or password for Redis.", kNobodyLooking,
+                                  FaultLevel::kDanger};
 constexpr Cause kPathBlocked{
     "way_closed",
     "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout", "",
-    kNobodyLooking};
+    kNobodyLooking, FaultLevel::kDanger};
 constexpr Cause kNotMonitored{"not_monitored", "none of the responding Sentinels monitors it",
-                              "Run SENTINEL MONITOR on each Sentinel. If it is retired, stop its servers.", kNoMaster};
+                              "Run SENTINEL MONITOR on each Sentinel. If it is retired, stop its servers.", kNoMaster,
+                              FaultLevel::kOutage};
 
 constexpr Cause kUnclear{"unclear", "the exporter cannot tell from this version's INFO whether it accepts writes", "",
-                         kNobodyLooking};
+                         kNobodyLooking, FaultLevel::kDanger};
 
 constexpr Cause kUnfamiliarErrors{
     "unfamiliar_errors", "it returns an error that the exporter does not know, and has accepted no write since",
-    "Try a write. The canary would settle this automatically.", kNobodyLooking};
-constexpr Cause kClusterMode{"cluster_mode",
-                             "it is in cluster mode, where INFO does not show whether writes are accepted",
-                             "Restart it with cluster-enabled no, or enable the canary.", kNobodyLooking};
+    "Try a write. The canary would settle this automatically.", kNobodyLooking, FaultLevel::kDanger};
+constexpr Cause kClusterMode{
+    "cluster_mode", "it is in cluster mode, where INFO does not show whether writes are accepted",
+    "Restart it with cluster-enabled no, or enable the canary.", kNobodyLooking, FaultLevel::kDanger};
 
 constexpr Cause kSecondMaster{"second_master", "it accepts writes, although another node is the master", "",
-                              "RedisSplitBrain"};
+                              "RedisSplitBrain", FaultLevel::kOutage};
 
 constexpr Cause kRivalMaster{
     "rival_master", "some configured Sentinels announce it as the master, and the others announce an unrelated one", "",
-    "RedisSplitBrain"};
+    "RedisSplitBrain", FaultLevel::kOutage};
 
 constexpr Cause kUnannouncedMaster{
     "works_elsewhere", "it accepts writes, but the Sentinels send clients to an address that does not respond",
-    "Point the Sentinels at it with SENTINEL REMOVE and MONITOR, as the runbook describes.", kNoMaster};
+    "Point the Sentinels at it with SENTINEL REMOVE and MONITOR, as the runbook describes.", kNoMaster,
+    FaultLevel::kOutage};
 
 constexpr Cause kLoopbackAnnounced{
     "loopback_announced", "it sends clients to a loopback address, so those on other hosts fail",
     "Run SENTINEL REMOVE there, then SENTINEL MONITOR with the master's real address and its other settings.",
-    "RedisSentinelsDisagree"};
-constexpr Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking};
-constexpr Cause kTooManyClients{"no_room", "it has reached maxclients and refuses new connections",
-                                "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit"};
+    "RedisSentinelsDisagree", FaultLevel::kDanger};
+constexpr Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
+constexpr Cause kTooManyClients{"no_room",
+                                "it has reached maxclients and refuses new connections",
+                                "Check CLIENT LIST for their source, or raise maxclients.",
+                                "RedisClientsNearLimit",
+                                FaultLevel::kOutage,
+                                kNoMaster};
 constexpr Cause kForeignServer{
-    "foreign", "it holds a different data set, so its address was reused or it belongs to another deployment", "",
-    kReplicaListWrong};
-constexpr Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing};
+    "foreign",
+    "it holds a different data set, so its address was reused or it belongs to another deployment",
+    "",
+    kReplicaListWrong,
+    FaultLevel::kDefect,
+    kNeedsAttention};
+constexpr Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
-                               "Set a password there, or run CONFIG SET protected-mode no.", kReplicaMissing};
+                               "Set a password there, or run CONFIG SET protected-mode no.", kReplicaMissing,
+                               FaultLevel::kDefect};
 constexpr Cause kOtherPassword{
     "other_password",
     "it rejects the exporter's login, and the Sentinels consider it down, so its password may differ from the master's",
-    "Give it the master's requirepass and ACL users. The Sentinels use one login for all nodes.", kFailoverNotPossible};
-constexpr Cause kNotReplicating{"not_following", "it is not connected to the master", "", kReplicaMissing};
+    "Give it the master's requirepass and ACL users. The Sentinels use one login for all nodes.",
+    kFailoverNotPossible,
+    FaultLevel::kDefect,
+    kReplicaMissing};
+constexpr Cause kNotReplicating{"not_following", "it is not connected to the master", "", kReplicaMissing,
+                                FaultLevel::kDefect};
 constexpr Cause kReplicaRejected{
     "replica_rejected", "it is not connected to the master, which is rejecting logins, so its masterauth may be wrong",
-    "Check masterauth and masteruser there.", kReplicaMissing};
+    "Check masterauth and masteruser there.", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kRepeatedFullCopies{
     "repeated_full_copies",
     "its full copies keep starting over: client-output-buffer-limit or repl-timeout may be too low",
-    "Read the master's log, which names the limit.", kReplicaMissing};
+    "Read the master's log, which names the limit.", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kWritesToReplica{"writes_to_replica", "it is a replica, and clients keep trying to write to it",
-                                 "Point those clients at the master.", "RedisReadOnlyErrors"};
-constexpr Cause kWritableReplica{"writable_replica", "it is a replica but accepts writes, which never reach the master",
-                                 "Run CONFIG SET replica-read-only yes there.", kReplicaMissing};
-constexpr Cause kStaleEntry{"stale_entry",
-                            "the Sentinels still list this address, but the replica has moved or was replaced",
-                            "Run SENTINEL RESET on one Sentinel after the other.", kReplicaListWrong};
-constexpr Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset"};
+                                 "Point those clients at the master.", "RedisReadOnlyErrors", FaultLevel::kDanger};
+constexpr Cause kWritableReplica{"writable_replica",
+                                 "it is a replica but accepts writes, which never reach the master",
+                                 "Run CONFIG SET replica-read-only yes there.",
+                                 kReplicaMissing,
+                                 FaultLevel::kDefect,
+                                 kNeedsAttention};
+constexpr Cause kStaleEntry{
+    "stale_entry", "the Sentinels still list this address, but the replica has moved or was replaced",
+    "Run SENTINEL RESET on one Sentinel after the other.", kReplicaListWrong, FaultLevel::kDefect};
+constexpr Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
+                          FaultLevel::kDanger};
 constexpr Cause kListedTwice{
     "listed_twice",
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",
-    "Run SENTINEL RESET on one Sentinel after the other.", kReplicaListWrong};
+    "Run SENTINEL RESET on one Sentinel after the other.",
+    kReplicaListWrong,
+    FaultLevel::kDefect,
+    kNeedsAttention};
 
-constexpr Cause kLoadingData{"loading", "it is still loading its data",
-                             "Wait. INFO persistence shows the remaining time.", kWritesRefused};
-constexpr Cause kAofUnwritable{"aof", "it cannot write its append-only file, most often because the disk is full",
-                               "Free space on its disk.", "RedisAofWriteFailing"};
-constexpr Cause kOutOfMemory{"memory", "it has reached maxmemory and cannot evict any key",
-                             "Raise maxmemory, or delete keys.", "RedisMemoryNearLimit"};
-constexpr Cause kClientsPaused{"paused", "its clients are paused", "Run CLIENT UNPAUSE there.", kWritesRefused};
-constexpr Cause kInFailoverCommand{"failover", "it is waiting for a FAILOVER command to finish",
-                                   "Run FAILOVER ABORT there if it does not end.", kWritesRefused};
-constexpr Cause kShuttingDown{"shutdown", "it is waiting for its replicas before it shuts down",
-                              "Start it again, or promote a replica.", kWritesRefused};
-constexpr Cause kTooFewReplicas{"replicas", "it has fewer replicas than min-replicas-to-write requires",
-                                "Start the missing replicas.", kWritesRefused};
-constexpr Cause kSnapshotFailed{"rdb", "it could not save its data to disk (RDB)",
-                                "Free space on its disk, then run BGSAVE there.", "RedisRdbFailing"};
-constexpr Cause kClusterDown{"cluster", "it is in cluster mode and rejects commands with CLUSTERDOWN",
-                             "Restart it with cluster-enabled no.", kWritesRefused};
-constexpr Cause kCanaryFails{"canary", "it responds, but the canary's writes fail", "Read the log of the node.",
-                             kWritesRefused};
+constexpr Cause kLoadingData{"loading",
+                             "it is still loading its data",
+                             "Wait. INFO persistence shows the remaining time.",
+                             kWritesRefused,
+                             FaultLevel::kOutage,
+                             kNoMaster};
+constexpr Cause kAofUnwritable{"aof",
+                               "it cannot write its append-only file, most often because the disk is full",
+                               "Free space on its disk.",
+                               "RedisAofWriteFailing",
+                               FaultLevel::kOutage,
+                               kNoMaster};
+constexpr Cause kOutOfMemory{"memory",
+                             "it has reached maxmemory and cannot evict any key",
+                             "Raise maxmemory, or delete keys.",
+                             "RedisMemoryNearLimit",
+                             FaultLevel::kOutage,
+                             kNoMaster};
+constexpr Cause kClientsPaused{"paused",       "its clients are paused", "Run CLIENT UNPAUSE there.",
+                               kWritesRefused, FaultLevel::kOutage,      kNoMaster};
+constexpr Cause kInFailoverCommand{"failover",
+                                   "it is waiting for a FAILOVER command to finish",
+                                   "Run FAILOVER ABORT there if it does not end.",
+                                   kWritesRefused,
+                                   FaultLevel::kOutage,
+                                   kNoMaster};
+constexpr Cause kShuttingDown{"shutdown",
+                              "it is waiting for its replicas before it shuts down",
+                              "Start it again, or promote a replica.",
+                              kWritesRefused,
+                              FaultLevel::kOutage,
+                              kNoMaster};
+constexpr Cause kTooFewReplicas{"replicas",
+                                "it has fewer replicas than min-replicas-to-write requires",
+                                "Start the missing replicas.",
+                                kWritesRefused,
+                                FaultLevel::kOutage,
+                                kNoMaster};
+constexpr Cause kSnapshotFailed{"rdb",
+                                "it could not save its data to disk (RDB)",
+                                "Free space on its disk, then run BGSAVE there.",
+                                "RedisRdbFailing",
+                                FaultLevel::kOutage,
+                                kNoMaster};
+constexpr Cause kClusterDown{"cluster",
+                             "it is in cluster mode and rejects commands with CLUSTERDOWN",
+                             "Restart it with cluster-enabled no.",
+                             kWritesRefused,
+                             FaultLevel::kOutage,
+                             kNoMaster};
+constexpr Cause kCanaryFails{"canary",
+                             "it responds, but the canary's writes fail",
+                             "Read the log of the node.",
+                             kWritesRefused,
+                             FaultLevel::kOutage,
+                             kNoMaster};
 const std::vector<const Cause*> kWriteRefusals = {
     &kLoadingData,  &kAofUnwritable,  &kOutOfMemory,    &kClientsPaused, &kInFailoverCommand,
     &kShuttingDown, &kTooFewReplicas, &kSnapshotFailed, &kClusterDown,   &kCanaryFails};
 
-constexpr Cause kNoSentinel{"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers"};
-constexpr Cause kNoQuorum{"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible};
-constexpr Cause kNoMajority{"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible};
+constexpr Cause kNoSentinel{"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers", FaultLevel::kDanger};
+constexpr Cause kNoQuorum{"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible,
+                          FaultLevel::kDanger};
+constexpr Cause kNoMajority{"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible,
+                            FaultLevel::kDanger};
 constexpr Cause kSentinelsRejected{
     "sentinels_rejected",
     "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user is missing or wrong",
-    "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible};
+    "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kSentinelsCutOff{
     "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
-    "Check the path from the Sentinels to the master's address.", kFailoverNotPossible};
+    "Check the path from the Sentinels to the master's address.", kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kSentinelsUnacquainted{
     "sentinels_unacquainted",
     "the Sentinels respond, but do not know each other: they have the same myid, or may not publish on the master",
-    "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible};
+    "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kSentinelsApart{
     "sentinels_apart",
     "the Sentinels respond, but cannot reach each other: check their announced addresses and sentinel-pass", "",
-    kFailoverNotPossible};
+    kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kSentinelsInTilt{
     "tilt", "the Sentinels are in TILT: their clocks jumped, they were frozen, or a name lookup blocks them",
-    "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible};
-constexpr Cause kSentinelsDisagree{"disagreement", "the Sentinels disagree on which node is the master", "",
-                                   "RedisSentinelsDisagree"};
+    "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible,
+    FaultLevel::kDanger};
+constexpr Cause kSentinelsDisagree{"disagreement",
+                                   "the Sentinels disagree on which node is the master",
+                                   "",
+                                   "RedisSentinelsDisagree",
+                                   FaultLevel::kDanger,
+                                   kFailoverNotPossible};
 constexpr Cause kNoEligibleReplica{"no_eligible_replica",
                                    "no replica is eligible for promotion, or too few Sentinels know one", "",
-                                   kFailoverNotPossible};
+                                   kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kUnsyncedReplica{
     "unsynced_replica",
     "the replica that would be promoted has not completed its synchronization, so it may lack some or all data", "",
-    kFailoverNotPossible};
+    kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kFailoverPaused{
     "pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",
-    "Run SENTINEL FAILOVER on one Sentinel, which is not delayed.", "RedisFailoverAborted"};
+    "Run SENTINEL FAILOVER on one Sentinel, which is not delayed.", "RedisFailoverAborted", FaultLevel::kDefect};
 constexpr Cause kCommandsRenamed{
     "commands_renamed",
     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
     "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel, or promote a replica manually.",
-    kFailoverNotPossible};
+    kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kNotPromoted{
     "not_promoted",
     "the last promotion timed out although the replica was healthy, so the Sentinels' user may lack a right", "",
-    kFailoverNotPossible};
+    kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kFailoverOverdue{
     "overdue",
     "the failover is overdue, so the Sentinels may lack the right to query each other or to promote a replica", "",
-    kFailoverNotPossible};
+    kFailoverNotPossible, FaultLevel::kDanger};
 const std::vector<const Cause*> kFailoverObstacles = {&kNoSentinel,        &kNoQuorum,        &kNoMajority,
                                                       &kSentinelsRejected, &kSentinelsCutOff, &kSentinelsUnacquainted,
                                                       &kSentinelsApart,    &kSentinelsInTilt, &kSentinelsDisagree,
                                                       &kNoEligibleReplica, &kUnsyncedReplica, &kFailoverPaused,
                                                       &kCommandsRenamed,   &kNotPromoted,     &kFailoverOverdue,
                                                       &kNotMonitored};
+
+constexpr Cause kRejectsManyClients{
+    "many_clients_rejected", "it rejects a third or more of all requests for a wrong password or a missing right",
+    "Run ACL LOG there, which names the users and their addresses.", "RedisClientsRefused", FaultLevel::kDanger};
+constexpr Cause kRejectsSomeClients{"some_clients_rejected",
+                                    "it keeps rejecting a few requests for a wrong password or a missing right",
+                                    "Run ACL LOG there, which names the users and their addresses.",
+                                    "RedisClientsRefused",
+                                    FaultLevel::kDefect,
+                                    kNeedsAttention};
+constexpr Cause kRejectsManyWrites{"many_writes_rejected",
+                                   "it rejects a third or more of all writes with OOM or NOREPLICAS",
+                                   "Run INFO errorstats there.", kWritesRefused, FaultLevel::kDanger};
+constexpr Cause kRejectsSomeWrites{
+    "some_writes_rejected",       "it keeps rejecting a few writes with OOM or NOREPLICAS",
+    "Run INFO errorstats there.", kWritesRefused,
+    FaultLevel::kDefect,          kNeedsAttention};
+constexpr Cause kSomeWritesToReplica{"some_writes_to_replica",
+                                     "it is a replica, and a few writes keep failing there",
+                                     "Point those clients at the master.",
+                                     "RedisReadOnlyErrors",
+                                     FaultLevel::kDefect,
+                                     kNeedsAttention};
+
+constexpr Cause kReplicationLoop{"replication_loop", "its chain of masters is a loop, so no write reaches it",
+                                 "Point it at the master with REPLICAOF.", "RedisReplicationLoop", FaultLevel::kDanger};
+constexpr Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
+                                "RedisPersistenceOff", FaultLevel::kDanger};
+constexpr Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
+                               "Read its log, and run BGREWRITEAOF.", "RedisRdbFailing", FaultLevel::kDefect};
+constexpr Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
+                             "RedisReplicationLag", FaultLevel::kDefect};
+constexpr Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory", "Raise maxmemory, or delete keys.",
+                                 "RedisMemoryNearLimit", FaultLevel::kDefect};
+constexpr Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
+                                  "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit",
+                                  FaultLevel::kDefect};
+constexpr Cause kBacklogBelowObjective{"backlog_below_objective",
+                                       "its backlog covers less than objectives.replication_backlog",
+                                       "Raise repl-backlog-size.", "RedisBacklogTooSmall", FaultLevel::kDefect};
+constexpr Cause kShortBacklog{
+    "short_backlog",
+    "a replica that is disconnected for a minute would need a full copy, which a larger repl-backlog-size avoids", "",
+    "RedisBacklogTooSmall", FaultLevel::kNote};
+
+constexpr Cause kFewerReplicas{"fewer_replicas", "it has fewer replicas than expected.replicas", "", kReplicaMissing,
+                               FaultLevel::kDefect};
+constexpr Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but no Sentinel lists it", "",
+                                 kReplicaListWrong, FaultLevel::kDefect};
+constexpr Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
+                                "RedisSentinelMissing", FaultLevel::kDefect};
+constexpr Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report on the master",
+                                 "Start it. If it is gone for good, run SENTINEL RESET on the others, one at a time.",
+                                 "RedisSentinelMissing", FaultLevel::kDefect};
+constexpr Cause kGhostSentinel{"ghost_sentinel", "this Sentinel is gone, but still counts towards the majority",
+                               "Run SENTINEL RESET on one Sentinel after the other.", "RedisGhostSentinel",
+                               FaultLevel::kDefect};
+constexpr Cause kSentinelInTilt{"sentinel_in_tilt", "this Sentinel is in TILT, and takes no part in failovers", "",
+                                "RedisSentinelTilt", FaultLevel::kDefect};
+constexpr Cause kNoEvents{"no_events", "the exporter receives no events from this Sentinel", "", "RedisEventsUnheard",
+                          FaultLevel::kDefect};
+constexpr Cause kAlsoAnnounced{"also_announced", "some Sentinels send clients to it instead of the master", "",
+                               "RedisSentinelsDisagree", FaultLevel::kDanger};
+constexpr Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have different settings or epochs for it",
+                                 "Compare SENTINEL MASTER on all Sentinels.", "RedisConfigMismatch",
+                                 FaultLevel::kDefect};
+
+constexpr Cause kPromotionRenamed{
+    "promotion_renamed",
+    "it has renamed SLAVEOF, CONFIG or CLIENT, and the Sentinels have not been seen to promote such a node",
+    "Remove rename-command. Or add sentinel rename-command, and prove it with a switchover.",
+    kFailoverNotPossible,
+    FaultLevel::kDefect,
+    kNeedsAttention};
+constexpr Cause kSentinelsLackRight{"sentinels_lack_right",
+                                    "the Sentinels' user lacks a right there that a failover needs",
+                                    "Run sentinelctl whatif for the master, which names the command.",
+                                    kFailoverNotPossible,
+                                    FaultLevel::kDefect,
+                                    kNeedsAttention};
+constexpr Cause kSentinelWouldAbort{
+    "sentinel_would_abort",
+    "this Sentinel may abort a failover: its failover-timeout is below 2 s, or it simulates a failure",
+    "Raise failover-timeout, or restart it.",
+    kFailoverNotPossible,
+    FaultLevel::kDefect,
+    kNeedsAttention};
+constexpr Cause kSuccessorLacksUser{"successor_lacks_user",
+                                    "it may be promoted, but its ACL users or commands differ from the master's",
+                                    "Make them equal, or list them in accept_differences.",
+                                    kFailoverNotPossible,
+                                    FaultLevel::kDefect,
+                                    kNeedsAttention};
+constexpr Cause kSuccessorLacksReplicas{
+    "successor_lacks_replicas",
+    "after its promotion, it would have fewer replicas than its min-replicas-to-write",
+    "Add a replica, or lower that setting.",
+    kFailoverNotPossible,
+    FaultLevel::kDefect,
+    kNeedsAttention};
+constexpr Cause kWrongMasterPassword{"wrong_masterauth",
+                                     "the master does not accept its masterauth, so it cannot reconnect",
+                                     "Set masterauth to the current password.",
+                                     kFailoverNotPossible,
+                                     FaultLevel::kDefect,
+                                     kNeedsAttention};
+constexpr Cause kSuccessorDiffers{"successor_differs",
+                                  "it may be promoted, but differs from the master in a way that would fail clients",
+                                  "See the differences on the status page.",
+                                  kFailoverNotPossible,
+                                  FaultLevel::kDefect,
+                                  kNeedsAttention};
+constexpr Cause kDownAfterTooLong{"down_after_too_long", "its down-after-milliseconds is too long for objectives.rto",
+                                  "Lower that setting, or raise or remove the objective.", "RedisDownAfterTooLong",
+                                  FaultLevel::kDefect};
+
+namespace {
+
+using Variants = std::map<const Cause*, Cause>;
+
+Variants::value_type VariantOf(const Cause& cause, FaultLevel level, std::string_view alert) {
+  return {&cause, {cause.name, cause.is, cause.do_now, cause.runbook, level, alert}};
+}
+
+const Cause& VariantIn(const Variants& variants, const Cause& cause) {
+  const auto found = variants.find(&cause);
+  return found == variants.end() ? cause : found->second;
+}
+
+}  // namespace
+
+const Cause& WhileUp(const Cause& cause) {
+  static const Variants kVariants = {VariantOf(kAofUnwritable, FaultLevel::kDanger, "RedisAofWriteFailing"),
+                                     VariantOf(kNotMonitored, FaultLevel::kDanger, kFailoverNotPossible),
+                                     VariantOf(kOutOfMemory, FaultLevel::kDefect, "RedisMemoryNearLimit"),
+                                     VariantOf(kSnapshotFailed, FaultLevel::kDefect, "RedisRdbFailing"),
+                                     VariantOf(kTooManyClients, FaultLevel::kDefect, "RedisClientsNearLimit"),
+                                     VariantOf(kBusy, FaultLevel::kDefect, kReplicaMissing),
+                                     VariantOf(kExporterRejected, FaultLevel::kDefect, kReplicaMissing),
+                                     VariantOf(kExpiredCertificate, FaultLevel::kDefect, kNeedsAttention),
+                                     VariantOf(kNotAccepting, FaultLevel::kDefect, kNeedsAttention),
+                                     VariantOf(kApplicationRejected, FaultLevel::kDefect, kNeedsAttention),
+                                     VariantOf(kApplicationFails, FaultLevel::kDefect, kNeedsAttention),
+                                     VariantOf(kNewClientUnchecked, FaultLevel::kDefect, kNeedsAttention)};
+  return VariantIn(kVariants, cause);
+}
+
+const Cause& AtRoute(const Cause& cause) {
+  static const Variants kVariants = {VariantOf(kTooManyClients, FaultLevel::kOutage, kWriteRouteDown),
+                                     VariantOf(kExpiredCertificate, FaultLevel::kOutage, kWriteRouteDown),
+                                     VariantOf(kApplicationRejected, FaultLevel::kOutage, kWriteRouteDown),
+                                     VariantOf(kApplicationFails, FaultLevel::kOutage, kWriteRouteDown)};
+  return VariantIn(kVariants, cause);
+}
+
+const Cause& WhileUnknown(const Cause& cause) {
+  static const Variants kVariants = {VariantOf(kNotMonitored, FaultLevel::kDanger, kNobodyLooking),
+                                     VariantOf(kProtectedMode, FaultLevel::kDanger, kNobodyLooking),
+                                     VariantOf(kRouteSilent, FaultLevel::kDanger, kNobodyLooking)};
+  return VariantIn(kVariants, cause);
+}
+
+const Cause& AsNote(const Cause& cause) {
+  static const Variants kVariants = {VariantOf(kWritableReplica, FaultLevel::kNote, ""),
+                                     VariantOf(kNoEligibleReplica, FaultLevel::kNote, ""),
+                                     VariantOf(kNoQuorum, FaultLevel::kNote, "")};
+  return VariantIn(kVariants, cause);
+}
 
 std::vector<IncidentKind> IncidentKinds() {
   return {

@@ -40,6 +40,26 @@ extern const Cause kNoSentinel, kNoQuorum, kNoMajority, kSentinelsRejected, kSen
     kCommandsRenamed, kNotPromoted, kFailoverOverdue;
 extern const std::vector<const Cause*> kFailoverObstacles;
 
+// A node rejects some requests. See also kWritesToReplica.
+extern const Cause kRejectsManyClients, kRejectsSomeClients, kRejectsManyWrites, kRejectsSomeWrites,
+    kSomeWritesToReplica;
+// A working node misses an objective, or endangers its data.
+extern const Cause kReplicationLoop, kPersistenceOff, kRewriteFailed, kReplicaLags, kMemoryNearLimit, kClientsNearLimit,
+    kBacklogBelowObjective, kShortBacklog;
+// Servers are missing, or the Sentinels are degraded.
+extern const Cause kFewerReplicas, kUnlistedReplica, kFewerSentinels, kSentinelMissing, kGhostSentinel, kSentinelInTilt,
+    kNoEvents, kAlsoAnnounced, kSentinelsDiffer;
+// The Sentinels would attempt a failover, but it would fail or be late.
+extern const Cause kPromotionRenamed, kSentinelsLackRight, kSentinelWouldAbort, kSuccessorLacksUser,
+    kSuccessorLacksReplicas, kWrongMasterPassword, kSuccessorDiffers, kDownAfterTooLong;
+
+// The level and the alert of some causes depend on the situation. These return the variant that applies, or else
+// `cause`.
+const Cause& WhileUp(const Cause& cause);       // Clients are served nevertheless.
+const Cause& WhileUnknown(const Cause& cause);  // It is unknown whether they are.
+const Cause& AtRoute(const Cause& cause);       // They meet it at the address that they use.
+const Cause& AsNote(const Cause& cause);        // It is intended.
+
 // Events that do not change the master.
 std::vector<IncidentKind> IncidentKinds();
 

@@ -286,7 +286,7 @@ DeploymentConfig LocalDefault() {
 RedisObjectives ReadObjectives(Fields& fields) {
   RedisObjectives o;
   o.replication_lag_bytes = fields.Size("replication_lag", o.replication_lag_bytes, 0, 1e15);
-  o.backlog_seconds = Seconds(fields.Time("replication_backlog", 60s, 0s, 24h * 365));
+  o.backlog_seconds = Seconds(fields.Time("replication_backlog", 0s, 0s, 24h * 365));
   o.failover_test_seconds = Seconds(fields.Time("failover_test", 24h * 90, 1s, 24h * 3650));
   o.memory_ratio = fields.Number("memory", o.memory_ratio, 0, 1);
   o.clients_ratio = fields.Number("clients", o.clients_ratio, 0, 1);

@@ -14,6 +14,7 @@ constexpr std::size_t kMaxOfAKind = 1024;  // replicas, databases
 constexpr std::size_t kMaxWordBytes = 64;
 constexpr std::size_t kIdDigits = 40;
 constexpr long long kMaxSeconds = 1LL << 32;  // a century and more; fits every clock of ours
+constexpr long long kMaxErrors = 1LL << 53;   // Sums of a few such counts cannot overflow.
 
 Info::Number ToNumber(std::string_view text) {
   auto number = ParseExact<long long>(text);
@@ -127,6 +128,8 @@ const std::unordered_map<std::string_view, Destination>& Destinations() {
       {"sync_full", &Info::full_syncs_total},
       {"sync_partial_ok", &Info::partial_syncs_total},
       {"sync_partial_err", &Info::refused_partial_syncs_total},
+      {"keyspace_hits", &Info::hits_total},
+      {"keyspace_misses", &Info::misses_total},
       {"evicted_keys", &Info::evicted_keys_total},
       {"expired_keys", &Info::expired_keys_total},
       {"latest_fork_usec", &Info::fork_microseconds},
@@ -270,7 +273,24 @@ std::optional<long long> KeysOf(const Info& info) {
 long long ErrorCount(const Info& info, const std::string& code) {
   if (!info.errors_total) return 0;
   const auto found = info.errors_total->find(code);
-  return found == info.errors_total->end() ? 0 : found->second;
+  return found == info.errors_total->end() ? 0 : std::min(found->second, kMaxErrors);
+}
+
+long long DeniedCommands(const Info& info) { return ErrorCount(info, "NOAUTH") + ErrorCount(info, "NOPERM"); }
+
+// A line reads "cmdstat_client|setinfo:calls=0,usec=0,usec_per_call=0.00,rejected_calls=7,failed_calls=0".
+long long RejectedHousekeeping(std::string_view commandstats) {
+  constexpr std::string_view kPrefix = "cmdstat_";
+  constexpr std::string_view kCommands[] = {"ping", "info", "role", "client", "command", "config", "acl",
+                                            "cluster", "slowlog", "latency", "memory", "replconf", "psync"};
+  long long rejected = 0;
+  for (std::string_view line : SplitWords(commandstats, "\r\n")) {
+    if (!line.starts_with(kPrefix)) continue;
+    line.remove_prefix(kPrefix.size());
+    if (std::ranges::count(kCommands, line.substr(0, line.find_first_of("|:"))) == 0) continue;
+    rejected += std::min(kMaxErrors - rejected, ToNumber(Subfield(line, "rejected_calls")).value_or(0));
+  }
+  return rejected;
 }
 
 long long CountedMemoryBytes(const Info& info) {

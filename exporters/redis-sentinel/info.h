@@ -81,6 +81,7 @@ struct Info {
   Number connections_total, rejected_connections_total, commands_total, ops_per_second;
   Number net_input_bytes_total, net_output_bytes_total;
   Number full_syncs_total, partial_syncs_total, refused_partial_syncs_total;
+  Number hits_total, misses_total;  // Reads of keys.
   Number evicted_keys_total, expired_keys_total, fork_microseconds;
   // Replication
   std::optional<Role> role;  // says what the node believes, not that it can be written
@@ -120,12 +121,17 @@ struct Info {
 };
 
 inline bool IsSentinel(const Info& info) { return info.tilt.has_value() && !info.role; }
+inline bool IsNeverPromoted(const Info& info) { return info.role == Role::kReplica && info.replica_priority == 0; }
 
 // In all databases; absent: not known.
 std::optional<long long> KeysOf(const Info& info);
 
 // How often the node has returned an error with this code, one of kErrorKinds. 0 if it does not count them.
 long long ErrorCount(const Info& info, const std::string& code);
+// The commands that it has rejected for a missing login or right.
+long long DeniedCommands(const Info& info);
+// The rejected calls in INFO commandstats that clients do without: health checks, monitoring, and optional greetings.
+long long RejectedHousekeeping(std::string_view commandstats);
 // The memory that counts towards maxmemory, which excludes the buffers of replicas and of the AOF.
 long long CountedMemoryBytes(const Info& info);
 // The connections that count towards maxclients.

@@ -15,7 +15,7 @@
 // Thresholds that are exported for the alert rules.
 struct RedisObjectives {
   double replication_lag_bytes = 1 << 20;  // The default size of the replication backlog.
-  double backlog_seconds = 60;
+  double backlog_seconds = 0;
   double failover_test_seconds = 90 * 86400.0;
   double memory_ratio = 0.9, clients_ratio = 0.9;
 };

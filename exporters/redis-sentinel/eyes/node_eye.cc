@@ -46,6 +46,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   Batch batch = {{"INFO"}};
   const bool ping = save_failed_ && begin >= ping_after_;
   if (ping) batch.push_back({"PING"});
+  const bool reads_statistics = has_denied_ && begin >= statistics_after_;
+  if (reads_statistics) batch.push_back({"INFO", "commandstats"});
   renames_.AddTo(batch);
   settings_.AddTo(batch, begin);
   const int before = connection_.sessions();
@@ -64,10 +66,15 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
     if (info.ok()) Recognise(*(look.info = *std::move(info)));
     else look.status = Named(connection_.name() + ": INFO", info.status());
     if (ping) look.ping = results->at(1).status();
+    if (reads_statistics) {
+      look.rejected_housekeeping = RejectedHousekeeping(results->at(1 + ping).value_or(Reply()).text);
+      statistics_after_ = begin + kSettingsInterval;
+    }
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;
   }
+  if (look.info) has_denied_ = look.info->role == Role::kMaster && DeniedCommands(*look.info) > 0;
   if (look.info) save_failed_ = look.info->role == Role::kMaster && !look.info->rdb_ok.value_or(true);
   if (!hurried || !absl::IsDeadlineExceeded(look.status)) board_->Post({{eye_, begin, Clock::now()}, look});
   return look;

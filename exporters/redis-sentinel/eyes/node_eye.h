@@ -42,7 +42,8 @@ class NodeEye : public Collector {
   std::string run_id_;
   double restarts_ = 0;
   bool save_failed_ = false;            // by the newest answer, of a master
-  Instant ping_after_ = Instant::min();
+  bool has_denied_ = false;             // any command; likewise
+  Instant ping_after_ = Instant::min(), statistics_after_ = Instant::min();
 };
 
 // The outcome of INFO alone.

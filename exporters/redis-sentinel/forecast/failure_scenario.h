@@ -31,6 +31,9 @@ struct Scenario {
   std::optional<int> RequiredReplicas(const std::string& node) const;
 };
 
+// The leading Sentinel may learn of the promotion only from its next INFO, a second later.
+inline constexpr Duration kShortestFailoverTimeout = std::chrono::seconds(2);
+
 inline constexpr char kMinReplicasRemedy[] =
     "Set expected.min_replicas_to_write, or grant the exporter +config|get and set read_settings: true.";
 

@@ -11,6 +11,12 @@ constexpr double kElectionSeconds = 2;  // Election, promotion and announcement 
 // Predicts the impact of losing each node, Sentinel, machine and site now.
 std::vector<Forecast> ForecastsOf(const SetSnapshot& set);
 
+// CausesOf(), and what is known to spoil the next failover.
+std::vector<Found> CausesWithObstacles(const SetSnapshot& set);
+
+// The longest down-after, if no failover can meet the objective with it. RedisDownAfterTooLong compares the same.
+std::optional<double> ExcessiveDownAfterSeconds(const SetSnapshot& set);
+
 // Compares the master with every connected replica that the Sentinels may promote.
 std::vector<ServerComparison> ComparisonsOf(const SetSnapshot& set);
 

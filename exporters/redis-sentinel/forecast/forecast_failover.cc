@@ -132,8 +132,6 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
                  "Wait 10 s. If that does not help, check the network between them.");
     return false;
   }
-  // The leader may learn of the promotion only from its next INFO, a second later.
-  constexpr Duration kShortestFailoverTimeout = std::chrono::seconds(2);
   for (auto* view : scenario.RemainingViews()) {
     if (view->simulates_failure)
       list.Unknown("sentinel_quorum", "Sentinel " + view->sentinel + " is set to crash if it leads a failover.",

@@ -72,7 +72,5 @@ void ShowMaster(const WatchedNodes& nodes, Samples& out) {
       if (std::string name = ToText(replica.address); replica.lag_seconds && nodes.all.count(name))
         out.Add(kAcknowledged, {nodes.master_name, name},
                 nodes.now.Unix(node.end) - static_cast<double>(*replica.lag_seconds));
-  double pace = node.pace.bytes_per_second().value_or(0);
-  if (info->backlog_size_bytes && pace > 0)
-    out.Add(kHeadroom, {nodes.master_name}, static_cast<double>(*info->backlog_size_bytes) / pace);
+  if (const auto seconds = BacklogSeconds(node)) out.Add(kHeadroom, {nodes.master_name}, *seconds);
 }

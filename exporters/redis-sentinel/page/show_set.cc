@@ -39,12 +39,18 @@ const Metric kResets("redis_sentinel_dataset_resets_total", Type::kCounter,
                      "replication history, it lacked at least half of its keys, or the writes since its last "
                      "snapshot.",
                      "master_name", "node");
+const Metric kHarmful("redis_sentinel_rejections_harmful", Type::kGauge,
+                      "Whether the node rejects a third or more of the work. clients: requests to the master that fail "
+                      "with WRONGPASS, NOAUTH or NOPERM. writes: those that fail with OOM, NOREPLICAS or READONLY.",
+                      "master_name", "node", "kind");
 
 // `looked_at`: whether the exporter looks at nodes at all.
 void ShowNodes(const WatchedNodes& nodes, bool looked_at, Samples& out) {
   for (auto& [name, node] : nodes.all) {
     if (looked_at) out.Add(kResets, {nodes.master_name, name}, node.dataset.resets());
     if (!node.last || nodes.now.at - node.end > nodes.patience) continue;
+    out.Add(kHarmful, {nodes.master_name, name, "clients"}, node.rejected_clients.AreHarmful(nodes.now.at));
+    out.Add(kHarmful, {nodes.master_name, name, "writes"}, node.rejected_writes.AreHarmful(nodes.now.at));
     out.Add(kUp, {nodes.master_name, name}, node.last->info.has_value());
     if (node.last->info && node.last->info->role)
       out.Add(kMaster, {nodes.master_name, name}, node.last->info->role == Role::kMaster);
@@ -80,7 +86,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowLists(nodes, set.views, out);
   ShowLoop(nodes, out);
   ExportViews(set, out);
-  ShowCauses("redis", name, CausesOf(set), out);
+  ShowCauses("redis", name, CausesWithObstacles(set), out);
   if (set.route != nullptr) {
     set.route->service().Show(nodes.now, {}, out);
     ShowCauses(set.route->service().options().service, name, CausesOfRoute(set), out);

@@ -1,6 +1,7 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
 #include "exporters/redis-sentinel/address.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 using namespace std::chrono_literals;
 
@@ -35,13 +36,6 @@ void Vote(Gone& all, const Instance& instance, bool gone) {
   so_far = so_far && gone;
 }
 
-bool GoesInACircle(const std::map<std::string, std::string>& master_of, const std::string& node) {
-  std::set<std::string> passed;
-  for (auto at = master_of.find(node); at != master_of.end(); at = master_of.find(at->second))
-    if (!passed.insert(at->first).second) return true;
-  return false;
-}
-
 }  // namespace
 
 void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& out) {
@@ -53,14 +47,9 @@ void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& o
     for (auto& r : view->reported.replicas)
       Vote(replicas, r, r.flags.s_down || r.run_id.empty());
   }
-  double unknown = 0;
   const Info* master = nodes.Answer(nodes.announced);
   if (master != nullptr && master->replicas)
-    for (auto& attached : *master->replicas) {
-      auto listed = replicas.find(ToText(attached.address));
-      if (listed == replicas.end()) ++unknown;
-      else listed->second = false;
-    }
+    for (auto& attached : *master->replicas) replicas.erase(ToText(attached.address));
   for (auto* view : views) sentinels.erase(view->sentinel);
   std::erase_if(replicas, [&](auto& r) { return nodes.Answer(r.first) != nullptr; });
   auto count = [](const Gone& all) {
@@ -70,18 +59,15 @@ void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& o
   };
   out.Add(kGhostSentinels, {nodes.master_name}, count(sentinels));
   out.Add(kGhostReplicas, {nodes.master_name}, count(replicas));
-  if (master != nullptr && master->replicas) out.Add(kUnknownReplicas, {nodes.master_name}, unknown);
+  if (master != nullptr && master->replicas)
+    out.Add(kUnknownReplicas, {nodes.master_name}, static_cast<double>(UnlistedReplicas(nodes, views).size()));
 }
 
 void ShowLoop(const WatchedNodes& nodes, Samples& out) {
-  std::map<std::string, std::string> master_of;
   bool known = false, loop = false;
   for (auto& [name, node] : nodes.all) {
-    const Info* info = nodes.Answer(name);
-    known = known || info != nullptr;
-    if (info != nullptr && info->role == Role::kReplica && info->master)
-      master_of[name] = ToText(*info->master);
+    known = known || nodes.Answer(name) != nullptr;
+    loop = loop || IsInLoop(nodes, name);
   }
-  for (auto& [name, master] : master_of) loop = loop || GoesInACircle(master_of, name);
   if (known) out.Add(kLoop, {nodes.master_name}, loop);
 }

@@ -1,9 +1,8 @@
 #include "exporters/redis-sentinel/page/show_parts.h"
 
-#include <functional>
-
 #include "common/metric_table.h"
 #include "exporters/redis-sentinel/address.h"
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "exporters/redis-sentinel/verdict/eligibility.h"
 
 namespace {
@@ -64,15 +63,6 @@ const Metric kRefused("redis_sentinel_view_replica_ineligible", Type::kStateSet,
                       "Why this Sentinel would not promote the replica; all 0: it would.", "sentinel", "master_name",
                       "node", "reason");
 
-using Setting = std::function<long long(const MonitoredMaster&)>;
-const std::pair<std::string_view, Setting> kSettings[] = {
-    {"quorum", [](auto& m) { return m.quorum; }},
-    {"down_after", [](auto& m) { return m.down_after.count(); }},
-    {"failover_timeout", [](auto& m) { return m.failover_timeout.count(); }},
-    {"parallel_syncs", [](auto& m) { return m.parallel_syncs; }},
-    {"epoch", [](auto& m) { return m.config_epoch; }},
-};
-
 void ExportEachView(const std::string& master_name, const SentinelViews& views, const Now& now, Samples& out) {
   for (auto* view : views) {
     const std::string& sentinel = view->sentinel;
@@ -97,11 +87,5 @@ void ExportViews(const SetSnapshot& set, Samples& out) {
   const std::string& name = set.nodes.master_name;
   ExportEachView(name, set.views, set.nodes.now, out);
   kAgreement.Add(out, {name}, set);
-  if (set.views.empty()) return;
-  for (auto& [key, read] : kSettings) {
-    std::set<long long> values;
-    for (auto* view : set.views) values.insert(read(view->reported.master));
-    out.Add(kMismatch, {name, key}, values.size() > 1);
-  }
-  out.Add(kMismatch, {name, "deployment"}, set.has_foreign_sentinels);
+  for (auto& [key, differs] : MismatchesOf(set)) out.Add(kMismatch, {name, key}, differs);
 }

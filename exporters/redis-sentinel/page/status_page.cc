@@ -176,20 +176,33 @@ ReportCard TwoMastersCard(const SetSnapshot& set) {
           std::string(kSecondMaster.runbook)};
 }
 
-ReportCard UpCard(const SetSnapshot& set, const std::vector<Found>& causes, const std::string& holder) {
+// `faults` is sorted by level, and has no notes.
+std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& faults) {
+  const std::string& server = faults.at(0).who;
+  if (set.removed) return "clients cannot find it through the Sentinels";
+  if (server.empty()) return "no failover is possible";
+  const bool is_only = std::ranges::count(faults, server, &Found::who) == std::ssize(faults);
+  return is_only ? "one node needs attention" : "some nodes need attention";
+}
+
+ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::string& holder) {
   if (const auto route = RouteCard(set)) return *route;
-  ReportCard card{
-      Grade::kGood, "Redis " + set.nodes.master_name + " is up", holder + " is the master and accepts writes.", {}, ""};
-  if (causes.empty()) return card;
-  card.grade = Grade::kWarn;
-  card.title += set.removed          ? ", but clients cannot find it through the Sentinels"
-                : causes.size() == 1 ? ", but one node needs attention"
-                                     : ", but some nodes need attention";
-  card.runbook = causes.at(0).cause->runbook;
+  ReportCard card{GradeOf(true, WorstLevel(causes)),
+                  "Redis " + set.nodes.master_name + " is up",
+                  holder + " is the master and accepts writes.",
+                  {},
+                  ""};
+  auto is_note = [](const Found& found) { return found.cause->level == FaultLevel::kNote; };
+  std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.cause->level; });
   for (auto& found : causes) {
-    card.rows.emplace_back("Why", InWords(found) + ".");
-    if (!found.cause->do_now.empty()) card.rows.emplace_back("Do now on " + found.who, found.cause->do_now);
+    card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(found) + ".");
+    if (!is_note(found) && !found.cause->do_now.empty())
+      card.rows.emplace_back(found.who.empty() ? "Do now" : "Do now on " + found.who, found.cause->do_now);
   }
+  std::erase_if(causes, is_note);
+  if (causes.empty()) return card;
+  card.title += ", but " + std::string(Reservation(set, causes));
+  card.runbook = causes.at(0).cause->runbook;
   AddClientError(set, causes, card);
   AddMasterError(set.nodes, card);
   return card;
@@ -198,8 +211,10 @@ ReportCard UpCard(const SetSnapshot& set, const std::vector<Found>& causes, cons
 ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   const Headline line = set.headline;
   const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr;
-  std::vector<Found> causes = CausesOf(set);
-  std::erase_if(causes, [&](auto& found) { return found.cause == obstacle; });
+  std::vector<Found> causes = CausesWithObstacles(set);
+  // The obstacle does not explain why the service is down or unknown.
+  if (line.up != true && obstacle != nullptr)
+    std::erase_if(causes, [&](auto& found) { return found.cause->name == obstacle->name; });
   ReportCard card = line.up == false   ? DownCard(set, causes, obstacle, line.down_unix_seconds)
                     : !line.up         ? UnknownCard(set, causes, sentinel_errors)
                     : line.split_brain ? TwoMastersCard(set)
@@ -308,14 +323,12 @@ std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
           EligibilityCell(set, name)};
 }
 
-// The same comparison as in RedisDownAfterTooLong.
 std::vector<std::string> UnmetObjectives(const SetSnapshot& set) {
   const double objective = set.service.options().rto_objective_seconds;
-  double down_after = 0;
-  for (auto* view : set.views) down_after = std::max(down_after, Seconds(view->reported.master.down_after));
-  if (set.views.empty() || down_after + kElectionSeconds <= objective) return {};
+  const std::optional<double> down_after = ExcessiveDownAfterSeconds(set);
+  if (!down_after) return {};
   return {"A failover cannot meet objectives.rto of " + RoundedInWords(objective) +
-          ", because down-after-milliseconds is " + RoundedInWords(down_after) +
+          ", because down-after-milliseconds is " + RoundedInWords(*down_after) +
           ". Lower that setting, or raise or remove the objective."};
 }
 

@@ -275,6 +275,9 @@ void Deployment::Refresh() {
 DeploymentSnapshot Deployment::Snapshot(const Now& now) const {
   DeploymentSnapshot snapshot{options_, sentinels_, looks_, heard_, {}};
   for (auto& [name, set] : sets_) snapshot.sets.emplace(name, set.Snapshot(now));
+  for (auto& sentinel : sentinels_)
+    if (const SubscriptionLook& last = heard_.of(sentinel).subscription; !last.sentinel.empty() && !last.subscribed)
+      for (auto& [name, set] : snapshot.sets) set.unsubscribed_sentinels.insert(sentinel);
   return snapshot;
 }
 

@@ -11,8 +11,6 @@ namespace {
 
 // A promoted replica is announced within this time.
 constexpr Duration kAnnouncedWithin = std::chrono::seconds(10);
-// Clients find a new master sooner than this after a failover.
-constexpr Duration kClientsFollowWithin = std::chrono::minutes(1);
 // A counter that has risen in so many polls shows a lasting fault.
 constexpr int kRepeated = 3;
 
@@ -65,9 +63,6 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (node.lost_data && nodes.now.at - *node.lost_data < kShowDataLossFor) return &kLostData;
   if (const Cause* unfit = WhyUnfit(*info)) return unfit;
   if (info->role == Role::kReplica && info->link_up == false) return WhyNotReplicating(nodes, name);
-  if (info->role == Role::kReplica && info->replica_read_only == false) return &kWritableReplica;
-  if (info->role == Role::kReplica && node.read_only_errors.Lasted(nodes.now.at) >= kClientsFollowWithin)
-    return &kWritesToReplica;
   const long long clients = CountedClients(*info);
   // Short connections fill the table between two polls. Protected mode is counted as a rejection as well.
   const bool rejects = node.rejected_connections.Rises(nodes.now.at) >= kRepeated;
@@ -207,11 +202,15 @@ std::vector<std::string> MemberNodes(const SetSnapshot& set) {
 
 std::vector<Found> CausesOf(const SetSnapshot& set) {
   std::vector<Found> causes;
-  auto add = [&](const Cause* cause, const std::string& node) {
-    auto is_same = [&](const Found& found) { return found.cause == cause && found.who == node; };
-    if (cause != nullptr && std::ranges::none_of(causes, is_same)) causes.push_back({cause, node});
-  };
   const Tri up(set.headline.up);
+  auto add = [&](const Cause* cause, const std::string& node) {
+    if (cause == nullptr) return;
+    const bool is_blind = cause == &kNewClientUnchecked && node == set.nodes.announced;
+    if (up.IsYes() && !is_blind) cause = &WhileUp(*cause);
+    if (up.IsUnknown()) cause = &WhileUnknown(*cause);
+    auto is_same = [&](const Found& found) { return found.cause == cause && found.who == node; };
+    if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node});
+  };
   const auto unannounced = up.IsNo() ? UnannouncedMaster(set.nodes) : std::nullopt;
   if (unannounced) add(&kUnannouncedMaster, *unannounced);
   if (up.IsNo() && IsEmptied(set.nodes, set.nodes.announced)) add(&kEmptied, set.nodes.announced);
@@ -235,12 +234,19 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
   if (up.IsYes())
     for (auto& name : set.stale_entries) add(&kStaleEntry, name);
   if (const auto twice = ListedTwice(set.views)) add(&kListedTwice, *twice);
-  if (set.quorum) add(set.quorum->obstacle, "");
+  if (up.IsYes())
+    for (auto& [cause, server] : DegradationsOf(set)) add(cause, server);
+  if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
+    const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;
+    add(is_alone ? &AsNote(*obstacle) : obstacle, "");
+  }
   return causes;
 }
 
 std::vector<Found> CausesOfRoute(const SetSnapshot& set) {
-  if (set.route == nullptr || set.route->cause() == nullptr || set.route->service().Summary(set.nodes.now).up == true)
-    return {};
-  return {{set.route->cause(), set.route->address()}};
+  if (set.route == nullptr || set.route->cause() == nullptr) return {};
+  const Tri up(set.route->service().Summary(set.nodes.now).up);
+  if (up.IsYes()) return {};
+  const Cause& cause = *set.route->cause();
+  return {{up.IsNo() ? &AtRoute(cause) : &WhileUnknown(cause), set.route->address()}};
 }

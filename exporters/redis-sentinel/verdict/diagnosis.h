@@ -16,6 +16,19 @@ std::vector<Found> CausesOfRoute(const SetSnapshot& set);
 // Why the announced master accepts no writes. Null if it does, or if the cause is unknown.
 const Cause* WhyDown(const WatchedNodes& nodes);
 
+// The part of CausesOf() that concerns working servers and the Sentinels.
+std::vector<Found> DegradationsOf(const SetSnapshot& set);
+// Whether the node's chain of masters never ends.
+bool IsInLoop(const WatchedNodes& nodes, std::string name);
+// The replicas that are attached to the master, and that no Sentinel lists.
+std::vector<std::string> UnlistedReplicas(const WatchedNodes& nodes, const SentinelViews& views);
+// For each setting, whether the responding Sentinels differ in it.
+struct Mismatch {
+  std::string_view key;
+  bool differs;
+};
+std::vector<Mismatch> MismatchesOf(const SetSnapshot& set);
+
 // Why a node refuses writes, or would refuse them as the master. Null if it would accept them. Often this is what cost
 // the node that role, because Sentinel considers a master down that cannot write its append-only file. Sentinel does,
 // however, promote a replica that holds more than its maxmemory.

@@ -39,9 +39,12 @@ class NodeRegistry {
   Duration stale_after() const { return stale_after_; }
 
  private:
+  void CountRejections(const NodeLook& look, Standing standing, Instant at, WatchedNode& node);
   void TraceLineage(const Info& info, Standing standing, Instant at, Lineage& lineage);
 
   Duration stale_after_{}, slow_after_{}, forget_after_{};
+  double canary_writes_per_second_ = 0;
+  AcceptedWork work_;
   NodesByName nodes_;
   std::map<std::string, Instant> replication_ids_;  // Of the data that clients wrote, and when each was last in use.
   bool renames_work_ = false;                       // The Sentinels have promoted a node whose commands are renamed.

@@ -51,6 +51,8 @@ void NodeRegistry::Configure(const DeploymentOptions& options) {
   stale_after_ = HoldsFor(options.look_interval, options.look_deadline);
   slow_after_ = options.look_deadline / 4;
   forget_after_ = options.forget_after;
+  // The canary increments its key, and renews its expiry.
+  canary_writes_per_second_ = options.canary.interval > Duration::zero() ? 2 / Seconds(options.canary.interval) : 0;
   for (auto& [name, node] : nodes_) node.reached = false;  // A new address_map may lead somewhere else.
 }
 
@@ -95,6 +97,7 @@ const WatchedNode& NodeRegistry::Of(const std::string& name) const {
 
 void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result result, Standing standing) {
   WatchedNode& node = nodes_.at(look.node);
+  if (look.info) CountRejections(look, standing, e.end, node);
   node.last = look;
   if (node.result != Result::kOk) node.writable_since = e.end;
   node.result = result;
@@ -117,7 +120,6 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   node.rejected_connections.Observe(info.rejected_connections_total.value_or(0), e.end);
   // A replica begins each attempt without a password, whether it has a wrong one or none.
   node.rejected_logins.Observe(ErrorCount(info, "NOAUTH"), e.end);
-  node.read_only_errors.Observe(ErrorCount(info, "READONLY"), e.end);
   node.full_copies.Observe(info.full_syncs_total.value_or(0), e.end);
   if (HasRestarted(node, info)) {
     node.settings.Forget();
@@ -133,6 +135,27 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   if (!node.master_since) node.master_since = e.end;
   Remember(info, e.begin, e.end, node.marks);
   node.pace.Step(info, e.end);
+}
+
+// `node` still holds the previous poll.
+void NodeRegistry::CountRejections(const NodeLook& look, Standing standing, Instant at, WatchedNode& node) {
+  const Info& info = look.info.value();
+  const bool is_master = standing != Standing::kNotAnnounced;
+  if (is_master && node.info() != nullptr)
+    work_.Add(*node.info(), info, canary_writes_per_second_ * Seconds(at - node.end));
+  const long long writes = ErrorCount(info, "OOM") + ErrorCount(info, "NOREPLICAS") + ErrorCount(info, "READONLY");
+  node.rejected_writes.Observe(writes, work_.writes(), 0, at);
+
+  if (!is_master) node.rejected_clients = {};
+  if (!is_master || (DeniedCommands(info) > 0 && !look.rejected_housekeeping)) return;
+  // A replica with a wrong password logs in about once a second, and has a cause of its own.
+  constexpr double kLoginsPerReplica = 1.5;
+  const auto disconnected = std::ranges::count_if(
+      nodes_, [](auto& entry) { return entry.second.info() != nullptr && entry.second.info()->link_up == false; });
+  const long long requests =
+      ErrorCount(info, "WRONGPASS") + DeniedCommands(info) - look.rejected_housekeeping.value_or(0);
+  node.rejected_clients.Observe(requests, work_.reads() + work_.writes(),
+                                kLoginsPerReplica * static_cast<double>(disconnected), at);
 }
 
 // A server belongs to the set if clients are sent to it, or if it shares the history of the data that they wrote.

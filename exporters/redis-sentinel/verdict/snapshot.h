@@ -52,9 +52,10 @@ struct SetSnapshot {
 
   SentinelViews views;  // Of the Sentinels that respond.
   std::set<std::string> expected_sentinels;
-  std::set<std::string> responding_sentinels = {};  // With a view, or with an error.
-  std::set<std::string> paused_sentinels = {};      // See FailoverPause.
-  std::set<std::string> announced_masters = {};     // More than one if the Sentinels disagree.
+  std::set<std::string> responding_sentinels = {};    // With a view, or with an error.
+  std::set<std::string> paused_sentinels = {};        // See FailoverPause.
+  std::set<std::string> announced_masters = {};       // More than one if the Sentinels disagree.
+  std::set<std::string> unsubscribed_sentinels = {};  // The exporter does not receive their events.
   double disagreement_seconds;
   bool has_foreign_sentinels;
   std::set<std::string> rival_masters;     // See SplitBrainWatch.

@@ -10,6 +10,7 @@
 #include "common/verdict/seen.h"
 #include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/verdict/dataset_watch.h"
+#include "exporters/redis-sentinel/verdict/rejections.h"
 #include "exporters/redis-sentinel/verdict/write_mark.h"
 #include "exporters/redis-sentinel/verdict/write_pace.h"
 #include "exporters/redis-sentinel/verdict/write_refusal.h"
@@ -40,17 +41,15 @@ class RisingCounter {
     const std::optional<long long> before = std::exchange(count_, count);
     if (!before || count <= *before) return;
     rises_ = Rises(at) + 1;
-    if (rises_ == 1) first_ = at;
     last_ = at;
   }
-  // How many polls of the current run have seen a rise, and the time between the first and the last of them.
+  // How many polls of the current run have seen a rise.
   int Rises(Instant now) const { return now - last_ <= max_gap_ ? rises_ : 0; }
-  Duration Lasted(Instant now) const { return Rises(now) > 0 ? last_ - first_ : Duration::zero(); }
 
  private:
   Duration max_gap_;
   std::optional<long long> count_;
-  Instant first_{}, last_{};
+  Instant last_{};
   int rises_ = 0;
 };
 
@@ -81,7 +80,8 @@ struct WatchedNode {
   DatasetWatch dataset;
   std::optional<Instant> lost_data;         // When it was last found to have lost data.
   RisingCounter rejected_connections{std::chrono::seconds(10)}, rejected_logins{std::chrono::seconds(10)};
-  RisingCounter read_only_errors{std::chrono::seconds(30)}, full_copies{std::chrono::minutes(5)};
+  RisingCounter full_copies{std::chrono::minutes(5)};
+  Rejections rejected_clients, rejected_writes;
 
   // The response to the latest poll, however old that is. Null if it failed.
   const Info* info() const { return last && last->info ? &*last->info : nullptr; }
@@ -90,6 +90,13 @@ struct WatchedNode {
 // Whether `info` comes from another process than the node's previous response.
 inline bool HasRestarted(const WatchedNode& node, const Info& info) {
   return !node.run_id.empty() && !info.run_id.empty() && node.run_id != info.run_id;
+}
+
+// For how long the backlog of a master lasts at its present rate of writes.
+inline std::optional<double> BacklogSeconds(const WatchedNode& master) {
+  const double pace = master.pace.bytes_per_second().value_or(0);
+  if (master.info() == nullptr || !master.info()->backlog_size_bytes || pace <= 0) return {};
+  return static_cast<double>(*master.info()->backlog_size_bytes) / pace;
 }
 
 inline bool IsLoadedMaster(const Info& info) { return info.role == Role::kMaster && !info.loading.value_or(false); }

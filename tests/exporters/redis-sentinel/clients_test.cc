@@ -9,6 +9,7 @@
 #include "common/system/network_fault.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/eyes/client_eyes.h"
+#include "exporters/redis-sentinel/forecast/forecast.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "tests/exporters/redis-sentinel/course.h"
 #include "tests/exporters/redis-sentinel/fake_redis.h"
@@ -36,6 +37,7 @@ class Clients : public testing::Test, protected Replay {
         RedisEvidence poll = info.ok() ? NodeEvidence(second + 0.1, second + 0.11, node, *info)
                                        : NodeFailed(second + 0.1, second + 0.11, node, info.status());
         std::get<NodeLook>(poll.seen).renames = renames;
+        std::get<NodeLook>(poll.seen).rejected_housekeeping = rejected_housekeeping;
         Step(poll);
       }
       each_second();
@@ -65,7 +67,7 @@ class Clients : public testing::Test, protected Replay {
   std::string Causes() const {
     const SetSnapshot set = deployment.sets().at("mymaster").Snapshot(NowAt(second + 0.9));
     std::string text;
-    for (auto& causes : {CausesOf(set), CausesOfRoute(set)})
+    for (auto& causes : {CausesWithObstacles(set), CausesOfRoute(set)})
       for (auto& [cause, who] : causes)
         text += (text.empty() ? "" : ",") + (who.empty() ? "" : who + " ") + std::string(cause->name);
     return text;
@@ -75,6 +77,7 @@ class Clients : public testing::Test, protected Replay {
 
   int second = 0;
   bool renames = false;
+  long long rejected_housekeeping = 0;
   std::vector<std::string> sentinels = {kS1, kS2, kS3};
   std::map<std::string, absl::StatusOr<Info>> nodes = {{k1, MasterInfo()}, {k2, ReplicaInfo()}, {k3, ReplicaInfo()}};
   std::function<void(MasterView&)> change_view = [](MasterView&) {};
@@ -299,7 +302,7 @@ TEST_F(KnownCauses, SentinelsConsiderAWorkingMasterDown) {
 TEST_F(KnownCauses, AFailoverThatIsStuckOnRenamedCommands) {
   renames = true;
   Run(5);
-  EXPECT_EQ(Causes(), "");
+  EXPECT_EQ(Causes(), k2 + " promotion_renamed," + k3 + " promotion_renamed");
   const Forecast forecast = Status().forecasts.at(0);
   EXPECT_EQ(forecast.after, After::kUnknown);
   EXPECT_NE(forecast.why.find("another name on " + k2 + " and " + k3), std::string::npos) << forecast.why;
@@ -320,6 +323,21 @@ TEST_F(KnownCauses, AFailoverThatIsStuckOnRenamedCommands) {
   change_view = [](MasterView&) {};
   Run(10);
   EXPECT_EQ(Causes(), "commands_renamed");
+  RestartExporter();
+  Run(10);
+  EXPECT_EQ(Causes(), "commands_renamed");
+}
+
+TEST_F(KnownCauses, APromotionProvesRenamedCommandsAlsoForTheNextProcess) {
+  renames = true;
+  Run(5);
+  std::swap(nodes[k1], nodes[k2]);
+  Step(EventEvidence(second + 0.6, second + 0.7, kS1, "+switch-master", kSwitch));
+  change_view = [](MasterView& view) { view = ViewOf(kS1, k2, 1); };
+  Run(5);
+  RestartExporter();
+  Run(10);
+  EXPECT_EQ(Causes(), "");
 }
 
 TEST_F(KnownCauses, ASentinelThatAnnouncesALoopbackAddress) {
@@ -559,6 +577,76 @@ TEST_F(KnownCauses, ClientsThatKeepWritingToAReplica) {
   EXPECT_EQ(Causes(), "");
   Run(40, write);
   EXPECT_EQ(Causes(), k2 + " writes_to_replica");
+}
+
+TEST_F(KnownCauses, RejectionsCountByTheirShareOfTheWorkFromTheStart) {
+  struct Case {
+    std::string node, error;
+    int rejected, writes, reads;  // In a minute.
+    std::string cause;
+  };
+  for (const Case& c : std::vector<Case>{{k1, "WRONGPASS", 30, 300, 0, "some_clients_rejected"},
+                                         {k1, "WRONGPASS", 30, 0, 300, "some_clients_rejected"},
+                                         {k1, "WRONGPASS", 30, 0, 0, "many_clients_rejected"},
+                                         {k1, "NOPERM", 300, 300, 0, "many_clients_rejected"},
+                                         {k1, "OOM", 60, 6000, 0, "some_writes_rejected"},
+                                         {k1, "OOM", 60, 60, 6000, "many_writes_rejected"},
+                                         {k2, "READONLY", 1, 0, 0, "some_writes_to_replica"},
+                                         {k2, "READONLY", 600, 60000, 0, "some_writes_to_replica"},
+                                         {k2, "READONLY", 600, 600, 60000, "writes_to_replica"}}) {
+    RestartExporter();
+    auto work = [&] {
+      nodes[c.node]->errors_total = {{c.error, c.rejected * second / 60}};
+      master().unsaved_changes = c.writes * second / 60;
+      master().hits_total = c.reads * second / 60;
+    };
+    work();
+    Run(130, work);
+    EXPECT_EQ(Causes(), c.node + " " + c.cause) << c.error;
+    EXPECT_EQ(Status().now.grade, Grade::kWarn);
+    Run(100);
+    EXPECT_EQ(Causes(), "");
+  }
+}
+
+TEST_F(KnownCauses, RejectedHealthChecksAndGreetingsAreNoFault) {
+  Run(100, [&] {
+    master().errors_total = {{"NOAUTH", second}, {"NOPERM", second + 7}};
+    const std::string counts = ":calls=0,rejected_calls=" + std::to_string(second) + ",failed_calls=0\r\n";
+    rejected_housekeeping = RejectedHousekeeping("cmdstat_ping" + counts + "cmdstat_client|setinfo" + counts +
+                                                 "cmdstat_get:calls=0,rejected_calls=7");
+  });
+  EXPECT_EQ(rejected_housekeeping, 200);
+  EXPECT_EQ(Causes(), "");
+}
+
+TEST_F(KnownCauses, AReplicaThatIsNeverPromotedMayBeWritableAndUnsaved) {
+  Configure([](auto& options) { options.persistence = "aof"; });
+  nodes[k2]->replica_read_only = nodes[k2]->aof_enabled = false;
+  Run(5);
+  EXPECT_EQ(Causes(), k2 + " writable_replica," + k2 + " persistence_off");
+  EXPECT_EQ(Status().now.runbook, "RedisPersistenceOff");
+  nodes[k2]->replica_priority = 0;
+  Run(1);
+  EXPECT_EQ(Status().now.grade, Grade::kGood);
+}
+
+TEST_F(KnownCauses, AShortBacklogIsANoteUnlessItHasAnObjective) {
+  master().backlog_size_bytes = 1 << 20;
+  Run(20, [&] {
+    for (auto& [name, info] : nodes) info->offset_bytes = 50'000 * second;
+  });
+  EXPECT_EQ(Causes(), k1 + " short_backlog");
+  EXPECT_EQ(Status().now.grade, Grade::kGood);
+  Configure([](auto& options) { options.objectives.backlog_seconds = 60; });
+  EXPECT_EQ(Status().now.runbook, "RedisBacklogTooSmall");
+}
+
+TEST_F(KnownCauses, AMissingSentinelOrALoopIsNotOk) {
+  sentinels.pop_back();
+  nodes[k2]->master = Address(k2);
+  Run(5, [&] { Step(SentinelFailed(second + 0.2, second + 0.7, kS3)); });
+  EXPECT_EQ(Causes(), k2 + " replication_loop," + kS3 + " sentinel_missing");
 }
 
 TEST_F(KnownCauses, AMasterThatReturnsEmptyAndAsAReplica) {

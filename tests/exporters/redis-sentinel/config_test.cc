@@ -51,7 +51,7 @@ TEST(RedisConfig, WithoutAFileIsTheLocalSentinel) {
   EXPECT_EQ(o.expected_replicas, 0);
   EXPECT_EQ(o.persistence, "");
   EXPECT_EQ(o.objectives.replication_lag_bytes, 1048576);
-  EXPECT_EQ(o.objectives.backlog_seconds, 60);
+  EXPECT_EQ(o.objectives.backlog_seconds, 0);
   EXPECT_EQ(o.objectives.failover_test_seconds, 90 * 86400);
   EXPECT_EQ(o.objectives.memory_ratio, 0.9);
   EXPECT_EQ(o.objectives.clients_ratio, 0.9);

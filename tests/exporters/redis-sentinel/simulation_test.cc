@@ -299,18 +299,16 @@ std::string Contradiction(const ReplicationSet& set, const Now& now) {
   const Headline line = set.service().Summary(now);
   const Report page = DescribeMaster(set.Snapshot(now), "");
   const std::vector<Found> causes = CausesOf(set.Snapshot(now));
-  bool blocked = false;
   for (auto& found : causes) {
     const bool is_block = std::ranges::count(kFailoverObstacles, found.cause) > 0;
     const bool is_outage =
         found.cause == &kNotRunning || found.cause == &kMasterUnresponsive || found.cause == &kIsReplica;
-    blocked = blocked || is_block;
     if (is_block && page.next.grade == Grade::kGood) return "it would survive, and " + std::string(found.cause->name);
     if (is_outage && line.up == true) return "it works, and " + std::string(found.cause->name);
   }
   if (causes.empty() && page.next.title == "It would not survive the next failure")
     return "it would not survive, and no cause";
-  if (line.up == true && page.now.grade == Grade::kGood && causes.size() > blocked)
+  if (line.up == true && page.now.grade == Grade::kGood && WorstLevel(causes) != FaultLevel::kNote)
     return "it works, and " + std::string(causes[0].cause->name);
   return "";
 }

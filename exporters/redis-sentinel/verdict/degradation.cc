@@ -1,0 +1,147 @@
+// The faults of servers that respond and replicate. Each has the same condition as the alert that its cause declares.
+#include <algorithm>
+
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/replication_lag.h"
+
+namespace {
+
+bool ExceedsShare(Info::Number used, Info::Number limit, double ratio) {
+  return used && limit > 0 && static_cast<double>(*used) > ratio * static_cast<double>(*limit);
+}
+
+bool LacksPersistence(const Info& info, const std::string& promised) {
+  constexpr long long kSnapshotPatienceSeconds = 7200;
+  if (IsNeverPromoted(info)) return false;
+  const bool lacks_aof = info.aof_enabled == false;
+  const bool lacks_snapshot =
+      info.unsaved_changes > 0 && info.server_time_microseconds && info.rdb_last_save_unix &&
+      *info.server_time_microseconds / 1'000'000 - *info.rdb_last_save_unix > kSnapshotPatienceSeconds;
+  return (promised == "aof" && lacks_aof) || (promised == "rdb" && lacks_snapshot) ||
+         (promised == "any" && lacks_aof && lacks_snapshot);
+}
+
+const Cause* CauseOfRejections(const Rejections& rejections, const Cause& many, const Cause& few, Instant now) {
+  if (!rejections.Persist(now)) return nullptr;
+  return rejections.AreHarmful(now) ? &many : &few;
+}
+
+std::vector<const Cause*> FaultsOfMaster(const SetSnapshot& set, const WatchedNode& node) {
+  constexpr double kAdvisableBacklogSeconds = 60;
+  std::vector<const Cause*> causes;
+  const bool rejects_sentinels = set.quorum && set.quorum->obstacle == &kSentinelsRejected;
+  if (!rejects_sentinels)
+    causes.push_back(
+        CauseOfRejections(node.rejected_clients, kRejectsManyClients, kRejectsSomeClients, set.nodes.now.at));
+  if (const std::optional<double> seconds = BacklogSeconds(node)) {
+    if (*seconds < set.options.objectives.backlog_seconds)
+      causes.push_back(&kBacklogBelowObjective);
+    else if (*seconds < kAdvisableBacklogSeconds)
+      causes.push_back(&kShortBacklog);
+  }
+  return causes;
+}
+
+// Some of the entries may be null.
+std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string& name, const Info& info) {
+  const WatchedNode& node = set.nodes.all.at(name);
+  const RedisObjectives& objectives = set.options.objectives;
+  const Instant now = set.nodes.now.at;
+  const bool is_replica = info.role == Role::kReplica;
+  std::vector<const Cause*> causes;
+  if (name == set.nodes.announced) causes = FaultsOfMaster(set, node);
+  causes.push_back(is_replica ? CauseOfRejections(node.rejected_writes, kWritesToReplica, kSomeWritesToReplica, now)
+                              : CauseOfRejections(node.rejected_writes, kRejectsManyWrites, kRejectsSomeWrites, now));
+  if (is_replica && info.replica_read_only == false)
+    causes.push_back(IsNeverPromoted(info) ? &AsNote(kWritableReplica) : &kWritableReplica);
+  if (IsInLoop(set.nodes, name)) causes.push_back(&kReplicationLoop);
+  if (LacksPersistence(info, set.options.persistence)) causes.push_back(&kPersistenceOff);
+  if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);
+  if (const auto lag = LagOf(node, set.nodes); lag && lag->bytes > objectives.replication_lag_bytes)
+    causes.push_back(&kReplicaLags);
+  if (ExceedsShare(info.memory_used_bytes, info.memory_max_bytes, objectives.memory_ratio) && !EvictsKeys(info) &&
+      WhyUnfit(info) != &kOutOfMemory)
+    causes.push_back(&kMemoryNearLimit);
+  if (ExceedsShare(info.connected_clients, info.max_clients, objectives.clients_ratio) &&
+      CountedClients(info) < info.max_clients)
+    causes.push_back(&kClientsNearLimit);
+  return causes;
+}
+
+void AddMissingServers(const SetSnapshot& set, std::vector<Found>& faults) {
+  const std::string& master = set.nodes.announced;
+  const int expected_sentinels = set.options.expected_sentinels;
+  if (set.options.redis_nodes && std::ssize(MemberNodes(set)) <= set.options.expected_replicas)
+    faults.push_back({&kFewerReplicas, master});
+  if (set.views.empty() || !set.quorum) return;
+  for (auto& replica : UnlistedReplicas(set.nodes, set.views)) faults.push_back({&kUnlistedReplica, replica});
+  if (std::ssize(set.expected_sentinels) < expected_sentinels) faults.push_back({&kFewerSentinels, master});
+  if (set.quorum->reachable >= set.quorum->known) return;
+  const bool is_surplus = expected_sentinels > 0 && set.quorum->reachable >= expected_sentinels;
+  for (auto& sentinel : set.expected_sentinels)
+    if (std::ranges::count(set.views, sentinel, &SentinelView::sentinel) == 0)
+      faults.push_back({is_surplus ? &kGhostSentinel : &kSentinelMissing, sentinel});
+}
+
+void AddFaultsOfSentinels(const SetSnapshot& set, std::vector<Found>& faults) {
+  for (auto* view : set.views) {
+    if (view->tilt) faults.push_back({&kSentinelInTilt, view->sentinel});
+    if (set.unsubscribed_sentinels.contains(view->sentinel)) faults.push_back({&kNoEvents, view->sentinel});
+  }
+  for (auto& master : set.announced_masters)
+    if (set.announced_masters.size() > 1 && master != set.nodes.announced && !set.rival_masters.contains(master) &&
+        LoopbackAnnouncers(set).empty())
+      faults.push_back({&kAlsoAnnounced, master});
+  if (std::ranges::any_of(MismatchesOf(set), &Mismatch::differs))
+    faults.push_back({&kSentinelsDiffer, set.nodes.announced});
+}
+
+}  // namespace
+
+bool IsInLoop(const WatchedNodes& nodes, std::string name) {
+  for (std::set<std::string> passed; passed.insert(name).second;) {
+    const Info* info = nodes.Answer(name);
+    if (info == nullptr || info->role != Role::kReplica || !info->master) return false;
+    name = ToText(*info->master);
+  }
+  return true;
+}
+
+std::vector<std::string> UnlistedReplicas(const WatchedNodes& nodes, const SentinelViews& views) {
+  std::vector<std::string> unlisted;
+  const Info* master = nodes.Answer(nodes.announced);
+  if (master == nullptr || !master->replicas) return unlisted;
+  for (auto& replica : *master->replicas) {
+    auto lists_it = [&](auto* view) {
+      return std::ranges::count(view->reported.replicas, replica.address, &Instance::address) > 0;
+    };
+    if (std::ranges::none_of(views, lists_it)) unlisted.push_back(ToText(replica.address));
+  }
+  return unlisted;
+}
+
+std::vector<Mismatch> MismatchesOf(const SetSnapshot& set) {
+  if (set.views.empty()) return {};
+  auto differs = [&](auto setting) {
+    return std::ranges::any_of(set.views, [&](auto* view) {
+      return view->reported.master.*setting != set.views.at(0)->reported.master.*setting;
+    });
+  };
+  return {{"quorum", differs(&MonitoredMaster::quorum)},
+          {"down_after", differs(&MonitoredMaster::down_after)},
+          {"failover_timeout", differs(&MonitoredMaster::failover_timeout)},
+          {"parallel_syncs", differs(&MonitoredMaster::parallel_syncs)},
+          {"epoch", differs(&MonitoredMaster::config_epoch)},
+          {"deployment", set.has_foreign_sentinels}};
+}
+
+std::vector<Found> DegradationsOf(const SetSnapshot& set) {
+  std::vector<Found> faults;
+  for (auto& name : MemberNodes(set))
+    if (const Info* info = set.nodes.Answer(name))
+      for (const Cause* cause : FaultsOfNode(set, name, *info))
+        if (cause != nullptr) faults.push_back({cause, name});
+  AddMissingServers(set, faults);
+  AddFaultsOfSentinels(set, faults);
+  return faults;
+}
