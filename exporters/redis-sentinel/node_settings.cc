@@ -16,9 +16,10 @@ std::optional<int> ToCount(const std::optional<std::string>& text) {
   return number && *number >= 0 && *number <= INT32_MAX ? std::optional(static_cast<int>(*number)) : std::nullopt;
 }
 
+// ACL LIST shows passwords in the same form.
 std::string DigestOf(const std::string& password) {
   const Sha256Digest digest = Sha256(password);
-  return {digest.begin(), digest.end()};
+  return LowerHex(std::string(digest.begin(), digest.end()));
 }
 
 // Passwords are only compared, so they need not be kept.
@@ -130,7 +131,8 @@ void ReadUsers(const Reply& reply, NodeSettings& settings) {
   for (const Reply& line : reply.items) {
     std::vector<std::string_view> words = SplitWords(line.text, " ");
     if (words.size() < 2) continue;
-    const std::string user = "user " + std::string(words[1]);
+    const std::string name(words[1]);
+    const std::string user = "user " + name;
     SortCommandRules(words);
     std::string& rules = users[user];
     std::set<std::string_view> hashes;
@@ -142,6 +144,7 @@ void ReadUsers(const Reply& reply, NodeSettings& settings) {
       else
         rules += (rules.empty() ? "" : " ") + std::string(word);
     }
+    for (std::string_view hash : hashes) settings.passwords[name].emplace(hash.substr(1));
     if (!hashes.empty())
       users[user + " passwords"] = DigestOf(Joined(std::vector<std::string>(hashes.begin(), hashes.end())));
   }

@@ -35,6 +35,8 @@ struct NodeSettings {
   std::shared_ptr<const std::map<std::string, std::string>> all = nullptr;
   // The commands that are not disabled, and the rules and passwords of each ACL user: "command eval", "user shop".
   std::shared_ptr<const std::map<std::string, std::string>> commands = nullptr, users = nullptr;
+  // The digests of each user's passwords, as in `all`. A user with nopass has no entry.
+  std::map<std::string, std::set<std::string>> passwords = {};
 };
 
 using Replies = std::span<const absl::StatusOr<Reply>>;

@@ -267,7 +267,7 @@ int CheckSuccessorMinReplicas(const Scenario& scenario, const NodeNames& candida
       list.Unknown("min_replicas", counts + ", and its min-replicas-to-write is unknown.", kMinReplicasRemedy);
     } else if (followers - locked_out < *required) {
       list.Unknown("min_replicas",
-                   "The masterauth of the replicas that " + name + " would need differs from its requirepass.",
+                   "The masterauth of the replicas that " + name + " would need differs from its password.",
                    "Set masterauth to the current password on every node.");
     } else if (*required > 0 && !scenario.KeepsReplicating(name)) {
       list.Unknown("min_replicas", name + " is behind, so the replicas that it requires would need a full copy.",
@@ -415,11 +415,24 @@ double SyncDelaySeconds(const Scenario& scenario, const NodeNames& candidates) {
   return seconds;
 }
 
+// During a clean shutdown, the master blocks writes while it waits for lagging replicas. Replicas acknowledge once a
+// second and the lag is rounded, so a busy one that responds may show a few seconds without being behind.
+double ShutdownSeconds(const Scenario& scenario) {
+  constexpr int kBusyLagSeconds = 4;
+  auto lags = [&](const AttachedReplica& replica) {
+    const bool responds = scenario.set.nodes.Answer(ToText(replica.address)) != nullptr;
+    return replica.needs_full_copy || replica.lag_seconds > (responds ? kBusyLagSeconds : 1);
+  };
+  const auto& replicas = scenario.MasterInfo().replicas;
+  if (!replicas || std::ranges::none_of(*replicas, lags)) return 0;
+  return scenario.SettingsOf(scenario.set.nodes.announced)
+      .shutdown_timeout_seconds.value_or(kDefaultShutdownTimeoutSeconds);
+}
+
 // The longer of two outages: the failover, and a restart that ends at about the time when the failover begins.
 double Downtime(const Scenario& scenario, int successor_requires, double sync_delay_seconds) {
   const std::string& name = scenario.set.nodes.announced;
   const Info& master = scenario.InfoOf(name);
-  const NodeSettings settings = scenario.SettingsOf(name);
   int parallel_syncs = INT32_MAX;
   for (auto* view : scenario.RemainingViews())
     parallel_syncs = std::min(parallel_syncs, std::max(1, view->reported.master.parallel_syncs));
@@ -429,12 +442,7 @@ double Downtime(const Scenario& scenario, int successor_requires, double sync_de
   const bool needs_replica = master.good_replicas || successor_requires > 0;
   const double restart = load + (needs_replica ? kReconnectSeconds + sync_delay_seconds + load : 0);
 
-  // During a clean shutdown, the master blocks writes while it waits for lagging replicas.
-  const bool waits = master.replicas && std::ranges::any_of(*master.replicas, [](auto& replica) {
-                       return replica.needs_full_copy || replica.lag_seconds > 1;
-                     });
-  const double shutdown = waits ? settings.shutdown_timeout_seconds.value_or(kDefaultShutdownTimeoutSeconds) : 0;
-  return shutdown + DetectionSeconds(scenario) + std::max(failover, restart);
+  return ShutdownSeconds(scenario) + DetectionSeconds(scenario) + std::max(failover, restart);
 }
 
 // The sessions of the Sentinels and of the exporter outlive a changed address, certificate or password.

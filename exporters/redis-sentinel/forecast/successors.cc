@@ -129,6 +129,9 @@ ServerProperties PropertiesOf(const Info& info, const NodeSettings& own, const N
   AddDiffering(own.all, other.all, /*or_lacks=*/false, properties);
   AddDiffering(own.commands, other.commands, /*or_lacks=*/true, properties);
   AddDiffering(own.users, other.users, /*or_lacks=*/true, properties);
+  if (own.users && other.users && !properties.contains("user default") &&
+      !properties.contains("user default passwords"))
+    properties.erase("requirepass");  // It is left over from before an ACL SETUSER.
   properties["server"] = info.flavor;
   properties["version"] = info.version;
   properties["maxmemory"] = std::to_string(info.memory_max_bytes.value_or(0));
@@ -168,8 +171,12 @@ std::vector<ServerComparison> ComparisonsOf(const SetSnapshot& set) {
 }
 
 bool HasWrongMasterPassword(const NodeSettings& replica, const NodeSettings& master) {
+  if (!replica.all) return false;
+  const std::string password = SettingOf(replica, "masterauth");
+  std::string user = SettingOf(replica, "masteruser");
+  if (user.empty()) user = "default";
+  // ACL SETUSER does not update requirepass, so that counts only if the users cannot be read.
+  if (master.users) return master.passwords.contains(user) && !master.passwords.at(user).contains(password);
   const std::string required = SettingOf(master, "requirepass");
-  const std::string user = SettingOf(replica, "masteruser");
-  return replica.all && !required.empty() && (user.empty() || user == "default") &&
-         SettingOf(replica, "masterauth") != required;
+  return !required.empty() && user == "default" && password != required;
 }

@@ -50,8 +50,7 @@ struct Hosts {
     info[k1].unsaved_changes = unsaved_changes;
   }
 
-  // The forecast for the host of `node`, or for the node as a part. Every unknown precondition must name a remedy.
-  Forecast Without(const std::string& node, std::string_view by = "machine") const {
+  Deployment Polled() const {
     Deployment d(options);
     for (double at = 0; at < 4; ++at) {
       for (auto& e : AllSentinels(at, k1, 1)) {
@@ -83,6 +82,17 @@ struct Hosts {
       for (auto& [server, status] : new_clients) Step(d, {{client, NewClientLook{server, status}}});
       for (auto& [server, status] : applications) Step(d, {{client, ApplicationLook{"mymaster", server, status}}});
     }
+    return d;
+  }
+  std::set<std::string_view> Causes() const {
+    const Deployment d = Polled();
+    std::set<std::string_view> names;
+    for (auto& found : CausesWithObstacles(d.sets().at("mymaster").Snapshot(NowAt(4)))) names.insert(found.cause->name);
+    return names;
+  }
+  // The forecast for the host of `node`, or for the node as a part. Every unknown precondition must name a remedy.
+  Forecast Without(const std::string& node, std::string_view by = "machine") const {
+    const Deployment d = Polled();
     for (auto& forecast : ForecastsOf(d.sets().at("mymaster").Snapshot(NowAt(4)))) {
       if (forecast.by != by || forecast.gone != (by == "part" ? node : Address(node).host)) continue;
       for (auto& entry : forecast.preconditions) {
@@ -214,6 +224,36 @@ TEST(RedisForecast, RequiredReplicasNeedTheCurrentPassword) {
   EXPECT_EQ(hosts.Answer(k1), "min_replicas unknown");
   for (auto& node : kNodes) hosts.config[node]["masterauth"] = "new";
   EXPECT_EQ(hosts.Answer(k1), "yes");
+}
+
+TEST(RedisForecast, TheUsersPasswordsSupersedeRequirepass) {
+  Hosts hosts;
+  hosts.RequireReplicas(1);
+  for (auto& node : kNodes) {
+    hosts.config[node] = {{"requirepass", node == k3 ? "b2" : "a1"}, {"masterauth", "b2"}};
+    hosts.users[node] = {"user default on #b2 #c3 ~* +@all"};
+  }
+  EXPECT_EQ(hosts.Answer(k1), "yes");
+  EXPECT_THAT(hosts.Causes(), testing::IsEmpty());
+  hosts.config[k2]["masterauth"] = "a1";
+  EXPECT_EQ(hosts.Answer(k1), "min_replicas unknown");
+  EXPECT_THAT(hosts.Causes(), testing::ElementsAre("wrong_masterauth"));
+}
+
+TEST(RedisForecast, AKnownObstacleIsACauseButAnUnreadSettingIsNot) {
+  Hosts hosts;
+  hosts.RequireReplicas(2);
+  hosts.settings->rights = {SentinelRights::kDenied, "sentinel", "CONFIG REWRITE"};
+  hosts.set_to_crash = {kS2};
+  for (auto& node : kNodes) hosts.users[node] = {"user default on nopass +@all"};
+  hosts.users[k1].push_back("user shop on #a1 +@all");
+  EXPECT_THAT(hosts.Causes(), testing::UnorderedElementsAre("successor_lacks_replicas", "sentinels_lack_right",
+                                                            "sentinel_would_abort", "successor_lacks_user"));
+  Hosts unread;
+  unread.RequireReplicas(1);
+  unread.settings.reset();
+  EXPECT_EQ(unread.Answer(k1), "min_replicas unknown");
+  EXPECT_THAT(unread.Causes(), testing::IsEmpty());
 }
 
 TEST(RedisForecast, ANewPartitionOfTheSentinelsCountsBeforeTheirFlagsShowIt) {
@@ -406,6 +446,8 @@ TEST(RedisForecast, DowntimeFollowsTheCurrentTimeouts) {
   slow_copy.settings->sync_delay_seconds = 20;
   EXPECT_EQ(slow_copy.Answer(k1), "rto failed");
   Hosts slow_shutdown;
+  slow_shutdown.info[k1].replicas->back().lag_seconds = 2;
+  EXPECT_EQ(slow_shutdown.Answer(k1), "yes");
   slow_shutdown.info[k1].replicas->back().lag_seconds = 5;
   EXPECT_EQ(slow_shutdown.Answer(k1), "rto failed");
 }
