@@ -402,8 +402,7 @@ groups:
             by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Too few Sentinels respond, they are in
-            TILT, they disagree, or no replica is eligible.
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverNotPossible.md{{ end }}
           dashboard_url: >-
@@ -509,16 +508,12 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
 
-      # Not while an expected Sentinel is down. If the expected number is not configured, a Sentinel that is down cannot be
-      # distinguished from one that was removed, and RedisSentinelMissing fires as well. The same holds for replicas.
+      # RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.
       - alert: RedisGhostSentinel
         expr: >-
           (
             max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels) > 0
-            unless (
-              redis:missing_sentinels:fresh > 0
-              and on (namespace, env, environment, team, master_name) redis_sentinel_expected_sentinels
-            )
+            unless redis:missing_sentinels:fresh > 0
           )
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
@@ -542,8 +537,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            All expected Sentinels respond, if their number is configured, but they still list others. Sentinels never forget
-            each other, and each one counts towards the majority that a failover needs.
+            All expected Sentinels respond, but they still list others. Sentinels never forget each other, and each one
+            counts towards the majority that a failover needs.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisGhostSentinel.md{{ end }}
           dashboard_url: >-
@@ -551,11 +546,16 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rule adds that label.
-      - record: redis:refused_logins:irate
+      # A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait. Errors count only
+      # while they continue, so that short bursts do not add up to a lasting failure. A node's own series do not name its
+      # master, so the rule adds that label.
+      - record: redis:node_errors:increase3m
         expr: >-
-          max by (namespace, env, environment, team, node, error) (
-            irate(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m])
+          (
+            max by (namespace, env, environment, team, node, error) (
+              increase(redis_sentinel_node_errors_total{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}[3m])
+              unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
+            ) > 0
           )
           * on (namespace, env, environment, team, node) group_left (master_name)
             topk by (namespace, env, environment, team, node) (
@@ -563,28 +563,73 @@ groups:
               group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
             )
 
-      # The rate that is no incident: the usual one of the last day, or the lowest NOAUTH rate of the replicas. A health
-      # check without a password causes both.
-      - record: redis:refused_logins:background
-        expr: >-
-          max by (namespace, env, environment, team, node, error) (
-            quantile_over_time(0.1, redis:refused_logins:irate[1d])
-            or label_replace(
-              0 * redis:refused_logins:irate
-              + on (namespace, env, environment, team, master_name, error) group_left ()
-                min by (namespace, env, environment, team, master_name, error) (
-                  redis:refused_logins:irate{error="NOAUTH"}
-                  unless on (namespace, env, environment, team, node)
-                    label_replace(ha_active{service="redis",exported_service=""} == 1, "node", "$1", "holder", "(.+)")
-                ),
-              "of", "replicas", "", ""
-            )
-          )
+      # The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.
+      - record: redis:harmful_rejections
+        expr: max by (namespace, env, environment, team, node, kind) (redis_sentinel_rejections_harmful)
 
-      # Only on masters, and beyond twice the background rate. A replica that cannot connect begins each attempt without a
-      # password, and has alerts of its own. So do Sentinels that cannot log in. Errors count only while they continue, so
-      # that short bursts do not add up to a lasting failure. A node's own series do not name its master, so the rule adds
-      # that label. Thresholds: redis:refused_clients_tolerated = 30.
+      - alert: RedisWritesRefused
+        expr: >-
+          redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
+          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="writes"} == 0
+        for: 4m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value | humanize }}
+            times in the last three minutes{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it than
+            min-replicas-to-write requires{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesRefused.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisReadOnlyErrors
+        expr: >-
+          redis:node_errors:increase3m{error="READONLY"}
+          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="writes"} == 0
+        for: 4m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: clients tried to write to this replica {{ $value | humanize }}
+            times in the last three minutes{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
+            the master.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReadOnlyErrors.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot log in
+      # have an alert of their own. Errors count only while they continue, so that short bursts do not add up to a lasting
+      # failure. A node's own series do not name its master, so the rule adds that label. Thresholds:
+      # redis:refused_clients_tolerated = 30.
       - alert: RedisClientsRefused
         expr: >-
           (
@@ -592,8 +637,7 @@ groups:
               max by (namespace, env, environment, team, node, error) (
                 increase(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m])
                 unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
-              )
-              > 30 + 2 * 180 * redis:refused_logins:background
+              ) > 30
             )
             * on (namespace, env, environment, team, node) group_left (master_name)
               topk by (namespace, env, environment, team, node) (
@@ -603,11 +647,10 @@ groups:
           )
           and on (namespace, env, environment, team, node)
             label_replace(ha_active{service="redis",exported_service=""} == 1, "node", "$1", "holder", "(.+)")
-          unless on (namespace, env, environment, team, master_name, error) label_replace(
-            min by (namespace, env, environment, team, master_name) (
-              redis_sentinel_replication_link_up and time() - timestamp(redis_sentinel_replication_link_up) < 90
-            ) == 0,
-            "error", "NOAUTH", "", ""
+          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="clients"} == 0
+          unless on (namespace, env, environment, team, node, error) (
+            redis_sentinel_node_errors_total{error="NOAUTH"}
+            unless on (namespace, env, environment, team, node) redis:harmful_rejections
           )
           unless on (namespace, env, environment, team, master_name)
             redis:failover_blocked:fresh{reason="sentinels_rejected"}
@@ -626,8 +669,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The master rejects clearly more logins than usual, so Redis is down for these clients. Users and passwords are
-            not replicated: after a failover the new master may lack some{{ range printf "group by (who, is)
+            That is a large share of its work. ACL LOG on the master names the users and their addresses{{ range printf
+            "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'application_rejected|application_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
@@ -775,10 +818,7 @@ groups:
                 "kind", "unknown", "", ""
               )
             )
-            unless on (namespace, env, environment, team, master_name) (
-              redis:missing_replicas > 0
-              and on (namespace, env, environment, team, master_name) redis_sentinel_expected_replicas
-            )
+            unless on (namespace, env, environment, team, master_name) redis:missing_replicas > 0
           )
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
@@ -944,85 +984,22 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait. Errors count only
-      # while they continue, so that short bursts do not add up to a lasting failure. A node's own series do not name its
-      # master, so the rule adds that label.
-      - record: redis:node_errors:increase3m
-        expr: >-
-          (
-            max by (namespace, env, environment, team, node, error) (
-              increase(redis_sentinel_node_errors_total{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}[3m])
-              unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
-            ) > 0
-          )
-          * on (namespace, env, environment, team, node) group_left (master_name)
-            topk by (namespace, env, environment, team, node) (
-              1,
-              group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-            )
-
-      - alert: RedisWritesRefused
-        expr: redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
-        for: 4m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value | humanize }}
-            times in the last three minutes{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it than
-            min-replicas-to-write requires{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesRefused.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisReadOnlyErrors
-        expr: redis:node_errors:increase3m{error="READONLY"}
-        for: 4m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: clients tried to write to this replica {{ $value | humanize }}
-            times in the last three minutes{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            All of these writes failed. The clients did not query Sentinel for the new master after a failover, or have a
-            fixed address. Restart or reconfigure them.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReadOnlyErrors.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # If a failover has just lost writes, RedisWritesLost pages instead. The counters of an exporter that has just started
-      # began at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
+      # If a failover has just lost writes, RedisWritesLost pages instead. A node at a new address has no earlier count. The
+      # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
+      # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds =
+      # 420.
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
             increase(redis_sentinel_dataset_resets_total[5m]) > 0
+            or (
+              redis_sentinel_dataset_resets_total > 0
+              and on (namespace, env, environment, team, job, instance, node) label_replace(
+                ha_cause_info{service="redis",cause="lost_data",exported_service=""}
+                and time() - timestamp(ha_cause_info) < 90,
+                "node", "$1", "who", "(.+)"
+              )
+            )
             or (
               redis_sentinel_dataset_resets_total > 0
               and on (namespace, env, environment, team, job, instance) (
@@ -1092,7 +1069,8 @@ groups:
             ) > 7200
           )
 
-      # A node's own series do not name its master, so the rule adds that label.
+      # A replica that is never promoted endangers no data. A node's own series do not name its master, so the rule adds that
+      # label.
       - alert: RedisPersistenceOff
         expr: >-
           (
@@ -1117,6 +1095,7 @@ groups:
           and on (namespace, env, environment, team, master_name, kind) (
             max by (namespace, env, environment, team, master_name, kind) (redis_sentinel_expected_persistence) == 1
           )
+          unless on (namespace, env, environment, team, node) redis_sentinel_node_replica_priority == 0
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -1242,8 +1221,7 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            The exporter runs, but it cannot reach any Sentinel, is rejected by the master at login, or gets no response{{
-            range printf "group by (who, is)
+            The exporter runs, but would not notice a failure{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Redis may be healthy. The exporter's status page
@@ -1434,8 +1412,8 @@ groups:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"redis"}
-            or ha_look_interval_seconds{service=~"redis",exported_scope!="",exported_service=""}
+            ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
+            or ha_look_interval_seconds{service=~"redis|redis_rw",exported_scope!="",exported_service=""}
             or redis_sentinel_node_up{exported_master_name!=""}
             or redis_sentinel_node_up{exported_node!=""}
             or redis_sentinel_answering_sentinels{exported_deployment!=""}
@@ -1533,6 +1511,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       # The last change of master that each exporter reports, with its names. The next rule remembers them for an hour,
       # because the next change replaces them.
       - record: redis:change_timestamp_seconds
@@ -1654,17 +1635,35 @@ groups:
           master_name: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} took over from {{ $labels.from }} ({{
-            $labels.kind }}) at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }}
-            UTC{{ else }}{{ $labels.node }} restarted {{ $value }} times within an hour{{ end }}{{ range printf "group by
-            (deployment)
+            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} {{ if eq $labels.kind "unseen" }}is the
+            master's address in place of{{ else }}took over from{{ end }} {{ $labels.from }} ({{ $labels.kind }}) at {{
+            (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ else }}{{
+            $labels.node }} restarted {{ $value }} times within an hour{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
             {{ if eq $labels.kind "restart" }}Each restart ended all its connections. Its log, or the kernel's, shows why it
-            stops.{{ else }}The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why
-            the old master failed, whether anything was lost, and whether it follows the new one.{{ end }}
+            stops.{{ else if eq $labels.kind "unseen" }}The exporter observed no promotion. The same server may have a new
+            address.{{ else }}A replica was promoted.{{ range printf
+            "max(ha_last_failover_outage_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} Downtime: about {{ .Value | humanizeDuration }}.{{ end
+            }}{{ range printf
+            "max(ha_last_failover_lost_low_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} Lost writes: at least {{ .Value | humanizeDuration }}.{{
+            end }}{{ range printf
+            "max(ha_last_failover_lost_high_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} At most: {{ .Value | humanizeDuration }}.{{ end }} Check
+            that the former master follows the new one.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailover.md{{ end }}
           dashboard_url: >-
@@ -1850,9 +1849,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low
@@ -2499,10 +2495,10 @@ groups:
             )
             or (
               group by (namespace, env, environment, team, scope) (
-                last_over_time(ha_cause_level_info{service=~"redis",level!="note",exported_service=""}[8m])
+                last_over_time(ha_cause_level_info{service=~"redis|redis_rw",level!="note",exported_service=""}[8m])
                 unless on (namespace, env, environment, team, scope, alert) (
                   group by (namespace, env, environment, team, scope, alert) (
-                    ha_cause_level_info{service=~"redis",level!="note",exported_service=""}
+                    ha_cause_level_info{service=~"redis|redis_rw",level!="note",exported_service=""}
                     and time() - timestamp(ha_cause_level_info) < 90
                   )
                   or label_replace(
@@ -2516,7 +2512,7 @@ groups:
               )
               and on (namespace, env, environment, team, scope) (
                 group by (namespace, env, environment, team, scope, alert) (
-                  ha_cause_level_info{service=~"redis",level!="note",exported_service=""}
+                  ha_cause_level_info{service=~"redis|redis_rw",level!="note",exported_service=""}
                   and time() - timestamp(ha_cause_level_info) < 90
                 )
                 unless on (namespace, env, environment, team, scope, alert) label_replace(
@@ -2535,7 +2531,7 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname="RedisWeakened",alertstate="firing"}
+            ALERTS{alertname=~"RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
           )
@@ -2549,7 +2545,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
-            (last_over_time(ha_cause_level_info{service=~'redis',level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
+            (last_over_time(ha_cause_level_info{service=~'redis|redis_rw',level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
@@ -2605,7 +2601,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_cause_info{exported_service=~"redis"} and time() - timestamp(ha_cause_info) < 90,
+              ha_cause_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2614,7 +2610,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_failed_machine_info{exported_service=~"redis"} and time() - timestamp(ha_failed_machine_info) < 90,
+              ha_failed_machine_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_failed_machine_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2623,7 +2619,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"redis"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -2633,7 +2629,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_open_outage_seconds{exported_service=~"redis"} and time() - timestamp(ha_open_outage_seconds) < 90,
+              ha_open_outage_seconds{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_open_outage_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2642,7 +2638,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_rto_objective_seconds{exported_service=~"redis"} and time() - timestamp(ha_rto_objective_seconds) < 90,
+              ha_rto_objective_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_rto_objective_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2651,7 +2648,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_service_up{exported_service=~"redis"} and time() - timestamp(ha_service_up) < 90,
+              ha_service_up{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_service_up) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2660,7 +2657,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_split_brain{exported_service=~"redis"} and time() - timestamp(ha_split_brain) < 90,
+              ha_split_brain{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_split_brain) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2669,7 +2666,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_split_brain_seconds_total{exported_service=~"redis"}
+              ha_split_brain_seconds_total{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_split_brain_seconds_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -2684,7 +2681,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_active{exported_service=~"redis"} and time() - timestamp(ha_active) < 90,
+              ha_active{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_active) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2693,7 +2690,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_cause_level_info{exported_service=~"redis"} and time() - timestamp(ha_cause_level_info) < 90,
+              ha_cause_level_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_level_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2702,7 +2699,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_difference_info{exported_service=~"redis"} and time() - timestamp(ha_difference_info) < 90,
+              ha_difference_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_difference_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2711,7 +2708,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_failovers_total{exported_service=~"redis"} and time() - timestamp(ha_failovers_total) < 90,
+              ha_failovers_total{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_failovers_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2720,7 +2717,17 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_failover_info{exported_service=~"redis"} and time() - timestamp(ha_last_failover_info) < 90,
+              ha_last_failover_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_last_failover_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_last_failover_lost_high_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_failover_lost_high_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_last_failover_lost_high_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2729,8 +2736,18 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_failover_lost_low_seconds{exported_service=~"redis"}
+              ha_last_failover_lost_low_seconds{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_last_failover_lost_low_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_last_failover_outage_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_failover_outage_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_last_failover_outage_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2739,7 +2756,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_failover_timestamp_seconds{exported_service=~"redis"}
+              ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_last_failover_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -2749,7 +2766,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_low_seconds{exported_service=~"redis"} and time() - timestamp(ha_last_outage_low_seconds) < 90,
+              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_last_outage_low_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2758,7 +2776,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"redis"}
+              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -2768,7 +2786,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_look_interval_seconds{exported_service=~"redis"} and time() - timestamp(ha_look_interval_seconds) < 90,
+              ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_look_interval_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2777,7 +2796,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_rpo_objective_seconds{exported_service=~"redis"} and time() - timestamp(ha_rpo_objective_seconds) < 90,
+              ha_rpo_objective_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_rpo_objective_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -2786,7 +2806,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_unavailable_seconds_total{exported_service=~"redis"}
+              ha_unavailable_seconds_total{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_unavailable_seconds_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -2796,7 +2816,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_without{exported_service=~"redis"} and time() - timestamp(ha_without) < 90,
+              ha_without{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_without) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

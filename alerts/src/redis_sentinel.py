@@ -7,7 +7,7 @@ from common import (AT, causes, certificate_expiring, event_window, exporter_dow
 from rule import FAILOVER, HEALTH, OVERVIEW, P0, P1, P2, Alert, Rule, RuleFile, alert, define, in_words, record, threshold
 
 FILE = RuleFile(
-    "redis-sentinel.yml", group="redis-sentinel", interval="5s", prefix="redis", component="redis", services="redis",
+    "redis-sentinel.yml", group="redis-sentinel", interval="5s", prefix="redis", component="redis", services="redis|redis_rw",
     about="""
 Alerts on Redis with Sentinel. Load this file only if you run redis-sentinel-exporter: without it, RedisNoExporter fires.
 README.md explains the conventions, and runbooks/ALERT.md what to do.
@@ -20,6 +20,15 @@ MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_o
 # The causes for which connected clients may still be served.
 NEW_CLIENTS = "no_room|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
 
+
+def _measured(series: str, words: str) -> str:
+    """A sentence with a duration of the alert's failover. It is left out once another change has replaced the figure."""
+    query = (f"max({series}{{service='redis',scope=%q}} and on (job, instance, service, scope) "
+             "ha_last_failover_info{kind='failover',to=%q})")
+    return ('{{ range printf "' + query + '" $labels.scope $labels.to | query }} ' + words
+            + " {{ .Value | humanizeDuration }}.{{ end }}")
+
+
 RULES: list[Rule] = [
     freshness("redis"),
     threshold("redis:failover_margin_seconds", 15,
@@ -28,7 +37,7 @@ RULES: list[Rule] = [
     threshold("redis:route_patience_seconds", 30, "How long the address that clients use may fail while the master is up."),
     threshold("redis:refused_clients_tolerated", 30,
               """
-        How many authentication errors in three minutes are tolerated beyond the usual rate."""),
+        How many authentication errors in three minutes never page, whatever their share of the work."""),
     threshold("redis:canary_patience_seconds", 60, """
         For how many seconds in three minutes the test writes may fail."""),
     event_window("redis"),
@@ -182,9 +191,7 @@ RULES: list[Rule] = [
         description="""
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports""" + causes(
                 "redis", "master_name",
-                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired") + """.
-            Too few
-            Sentinels respond, they are in TILT, they disagree, or no replica is eligible.""",
+                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired") + ".",
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|SiteLost": "master_name"}),
 
@@ -248,21 +255,15 @@ RULES: list[Rule] = [
 
     alert(
         "RedisGhostSentinel", P2, for_="10m",
-        why="""
-            Not while an expected Sentinel is down. If the expected number is not configured, a Sentinel that is down
-            cannot be distinguished from one that was removed, and RedisSentinelMissing fires as well. The same holds
-            for replicas.""",
+        why="RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.",
         expr="""
             max by (master_name) (redis_sentinel_ghost_sentinels) > 0
-            unless on (master_name) (
-              redis:missing_sentinels:fresh > 0
-              and on (master_name) redis_sentinel_expected_sentinels
-            )""",
+            unless on (master_name) redis:missing_sentinels:fresh > 0""",
         summary="""
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end
             }} gone, but still listed""",
         description="""
-            All expected Sentinels respond, if their number is configured, but they still list others. Sentinels never
+            All expected Sentinels respond, but they still list others. Sentinels never
             forget each other, and each one counts towards the majority that a failover needs.""",
         dashboard=HEALTH, of="master_name"),
 
@@ -275,10 +276,7 @@ RULES: list[Rule] = [
               label_replace(
                 max by (master_name) (redis_sentinel_unknown_replicas) > 0, "kind", "unknown", "", "")
             )
-            unless on (master_name) (
-              redis:missing_replicas > 0
-              and on (master_name) redis_sentinel_expected_replicas
-            )""",
+            unless on (master_name) redis:missing_replicas > 0""",
         summary="""
             {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else
             }}replicas{{ end }}""",
@@ -400,9 +398,15 @@ RULES: list[Rule] = [
               increase(redis_sentinel_node_errors_total{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}[3m])
               unless redis:errors_stopped) > 0)
             * on (node) group_left (master_name) redis:set_of_node"""),
+    record(
+        "redis:harmful_rejections",
+        why="The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.",
+        expr="max by (node, kind) (redis_sentinel_rejections_harmful)"),
     alert(
         "RedisWritesRefused", P1, for_="4m",
-        expr='redis:node_errors:increase3m{error!~"READONLY|MISCONF"}',
+        expr="""
+            redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
+            unless on (node) redis:harmful_rejections{kind="writes"} == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
@@ -413,50 +417,35 @@ RULES: list[Rule] = [
 
     alert(
         "RedisReadOnlyErrors", P1, for_="4m",
-        expr='redis:node_errors:increase3m{error="READONLY"}',
+        expr="""
+            redis:node_errors:increase3m{error="READONLY"}
+            unless on (node) redis:harmful_rejections{kind="writes"} == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: clients tried to write to this replica {{ $value |
             humanize }} times in the last three minutes""",
         description="""
-            All of these writes failed. The clients did not query Sentinel for the new master after a failover, or have
-            a fixed address. Restart or reconfigure them.""",
+            They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
+            the master.""",
         dashboard=FAILOVER, of="master_name"),
 
-    record(
-        "redis:refused_logins:irate",
-        expr="""
-            max by (node, error) (irate(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m]))
-            * on (node) group_left (master_name) redis:set_of_node"""),
     define("redis:masters", 'label_replace(ha_active{service="redis"} == 1, "node", "$1", "holder", "(.+)")'),
-    record(
-        "redis:refused_logins:background",
-        why="""
-            The rate that is no incident: the usual one of the last day, or the lowest NOAUTH rate of the replicas. A health check
-            without a password causes both.""",
-        expr="""
-            max by (node, error) (
-              quantile_over_time(0.1, redis:refused_logins:irate[1d])
-              or label_replace(
-                0 * redis:refused_logins:irate + on (master_name, error) group_left ()
-                min by (master_name, error) (redis:refused_logins:irate{error="NOAUTH"} unless on (node) redis:masters),
-                "of", "replicas", "", "")
-            )"""),
     define(
         "redis:refused_clients:increase3m",
         why="""
-            Only on masters, and beyond twice the background rate. A replica that cannot connect begins each attempt without a
-            password, and has alerts of its own. So do Sentinels that cannot log in.""",
+            Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot
+            log in have an alert of their own.""",
         expr="""
             (
               max by (node, error) (
                 increase(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m])
                 unless redis:errors_stopped)
-              > scalar(redis:refused_clients_tolerated) + 2 * 180 * redis:refused_logins:background
+              > scalar(redis:refused_clients_tolerated)
             )
             * on (node) group_left (master_name) redis:set_of_node
             and on (node) redis:masters
-            unless on (master_name, error) label_replace(
-              min by (master_name) (fresh(redis_sentinel_replication_link_up)) == 0, "error", "NOAUTH", "", "")
+            unless on (node) redis:harmful_rejections{kind="clients"} == 0
+            unless on (node, error) (
+              redis_sentinel_node_errors_total{error="NOAUTH"} unless on (node) redis:harmful_rejections)
             unless on (master_name) redis:failover_blocked:fresh{reason="sentinels_rejected"}"""),
     alert(
         "RedisClientsRefused", P1, for_="2m",
@@ -465,17 +454,18 @@ RULES: list[Rule] = [
             {{ $labels.master_name }}/{{ $labels.node }}: the master refused clients with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
         description="""
-            The master rejects clearly more logins than usual, so Redis is down for these clients. Users and passwords
-            are not replicated: after a failover the new master may lack some""" + causes(
+            That is a large share of its work. ACL LOG on the master names the users and their addresses""" + causes(
                 "redis", "master_name", "application_rejected|application_fails") + ".",
         dashboard=FAILOVER, of="master_name"),
 
     alert(
         "RedisDatasetReset", P1,
-        why="If a failover has just lost writes, RedisWritesLost pages instead.",
+        why="If a failover has just lost writes, RedisWritesLost pages instead. A node at a new address has no earlier count.",
         expr="""
             max by (master_name, node) (
               increase(redis_sentinel_dataset_resets_total[5m]) > 0
+              or redis_sentinel_dataset_resets_total > 0 and on (job, instance, node) label_replace(
+                fresh(ha_cause_info{service="redis",cause="lost_data"}), "node", "$1", "who", "(.+)")
               or (
                 redis_sentinel_dataset_resets_total > 0
                 and on (job, instance) redis:young_exporters
@@ -505,6 +495,7 @@ RULES: list[Rule] = [
               > scalar(redis:snapshot_patience_seconds)"""),
     alert(
         "RedisPersistenceOff", P1, for_="5m",
+        why="A replica that is never promoted endangers no data.",
         expr="""
             (
               label_replace(redis:aof_off, "kind", "aof", "", "")
@@ -512,7 +503,8 @@ RULES: list[Rule] = [
               or label_replace(redis:unsaved_changes:stale and on (node) redis:aof_off, "kind", "any", "", "")
             )
             * on (node) group_left (master_name) redis:set_of_node
-            and on (master_name, kind) redis:promised_persistence""",
+            and on (master_name, kind) redis:promised_persistence
+            unless on (node) redis_sentinel_node_replica_priority == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: does not save its data (expected persistence: {{
             $labels.kind }})""",
@@ -614,8 +606,7 @@ RULES: list[Rule] = [
             $labels.service "redis_rw" }}route to the {{ end }}master is unknown, although an exporter polls it every {{ $value |
             humanizeDuration }}{{ end }}""",
         description="""
-            The exporter runs, but it cannot reach any Sentinel, is rejected by the master at login, or gets no
-            response""" + causes("redis") + """.
+            The exporter runs, but would not notice a failure""" + causes("redis") + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope"),
 
@@ -650,7 +641,7 @@ RULES: list[Rule] = [
             of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.""",
         dashboard=HEALTH),
 
-    *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened"),
+    *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible"),
 
     *exporter_faults("Redis", MARKER),
     *certificate_expiring("redis", MARKER),
@@ -736,12 +727,17 @@ RULES: list[Rule] = [
             < scalar(redis:event_window_seconds)
             or redis:restarts:increase1h >= scalar(redis:repeated_restarts)""",
         summary="""
-            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} took over from {{ $labels.from }}
+            {{ $labels.scope }}: {{ if ne $labels.kind "restart" }}{{ $labels.to }} {{ if eq $labels.kind "unseen" }}is the
+            master's address in place of{{ else }}took over from{{ end }} {{ $labels.from }}
             ({{ $labels.kind }}) """ + AT + "{{ else }}{{ $labels.node }} restarted {{ $value }} times within an hour{{ end }}",
         description="""
             {{ if eq $labels.kind "restart" }}Each restart ended all its connections. Its log, or the kernel's, shows why it
-            stops.{{ else }}The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the
-            old master failed, whether anything was lost, and whether it follows the new one.{{ end }}""",
+            stops.{{ else if eq $labels.kind "unseen" }}The exporter observed no promotion. The same server may have
+            a new address.{{ else }}A replica was promoted.""" + _measured(
+                "ha_last_failover_outage_seconds", "Downtime: about") + _measured(
+                "ha_last_failover_lost_low_seconds", "Lost writes: at least") + _measured(
+                "ha_last_failover_lost_high_seconds", "At most:") + """
+            Check that the former master follows the new one.{{ end }}""",
         dashboard=FAILOVER, of="scope"),
 
     *last_outage("redis", "redis-sentinel", 'service="redis"'),

@@ -473,8 +473,7 @@ RedisClientsNearLimit:
 RedisClientsRefused:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
-    The master rejects clearly more logins than usual, so Redis is down for these clients. Users and passwords are not
-    replicated: after a failover the new master may lack some.
+    That is a large share of its work. ACL LOG on the master names the users and their addresses.
 RedisConfigMismatch:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -505,8 +504,7 @@ RedisExporterDown:
 RedisFailover:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    The old master failed, and the Sentinels promoted a replica. Writes succeed again. Find out why the old master
-    failed, whether anything was lost, and whether it follows the new one.
+    A replica was promoted. Check that the former master follows the new one.
 RedisFailoverAborted:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
@@ -515,12 +513,11 @@ RedisFailoverAborted:
 RedisFailoverNotPossible:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
-    If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Too few Sentinels
-    respond, they are in TILT, they disagree, or no replica is eligible.
+    If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports.
 RedisGhostSentinel:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
-    All expected Sentinels respond, if their number is configured, but they still list others. Sentinels never forget
+    All expected Sentinels respond, but they still list others. Sentinels never forget
     each other, and each one counts towards the majority that a failover needs.
 RedisMemoryNearLimit:
   dashboard: sentinel-component-health?var-scope={master_name}
@@ -547,8 +544,8 @@ RedisNoSentinelAnswers:
 RedisNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
-    The exporter runs, but it cannot reach any Sentinel, is rejected by the master at login, or gets no response. Redis
-    may be healthy. The exporter's status page shows the reason.
+    The exporter runs, but would not notice a failure. Redis may be healthy. The exporter's status page shows the
+    reason.
 RedisPersistenceOff:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -562,8 +559,8 @@ RedisRdbFailing:
 RedisReadOnlyErrors:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
-    All of these writes failed. The clients did not query Sentinel for the new master after a failover, or have a fixed
-    address. Restart or reconfigure them.
+    They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at the
+    master.
 RedisReloadFailed:
   dashboard: sentinel-ha-overview
   description: The exporter keeps running with the old configuration. Its log names file, line and key.

@@ -51,29 +51,33 @@ tests:
     promql_expr_test:
       - {eval_time: 22m, expr: 'max_over_time(ALERTS{alertname="PiholeRtoMissed"}[22m])'}
 
-  - name: "RedisClientsRefused: health checks without a password have always run on a, and begin later on all nodes of b; the master
-      of c also rejects an application"
+  - name: "RedisClientsRefused, RedisReadOnlyErrors, RedisWritesRefused: steady errors page only where their share is large"
     interval: 15s
     input_series:
-      - {series: 'redis_sentinel_node_up{master_name="a",node="a1"}', values: 1x80}
-      - {series: 'ha_active{service="redis",scope="a",holder="a1"}', values: 1x80}
-      - {series: 'redis_sentinel_node_errors_total{node="a1",error="NOAUTH"}', values: 0+15x80}
-      - {series: 'redis_sentinel_node_up{master_name="b",node="b1"}', values: 1x80}
-      - {series: 'ha_active{service="redis",scope="b",holder="b1"}', values: 1x80}
-      - {series: 'redis_sentinel_node_errors_total{node="b1",error="NOAUTH"}', values: 0x20 15+15x59}
-      - {series: 'redis_sentinel_node_up{master_name="b",node="b2"}', values: 1x80}
-      - {series: 'ha_active{service="redis",scope="b",holder="b2"}', values: 0x80}
-      - {series: 'redis_sentinel_node_errors_total{node="b2",error="NOAUTH"}', values: 0x20 15+15x59}
-      - {series: 'redis_sentinel_node_up{master_name="c",node="c1"}', values: 1x80}
-      - {series: 'ha_active{service="redis",scope="c",holder="c1"}', values: 1x80}
-      - {series: 'redis_sentinel_node_errors_total{node="c1",error="NOAUTH"}', values: 0+3x20 138+78x59}
-      - {series: 'redis_sentinel_node_up{master_name="c",node="c2"}', values: 1x80}
-      - {series: 'ha_active{service="redis",scope="c",holder="c2"}', values: 0x80}
-      - {series: 'redis_sentinel_node_errors_total{node="c2",error="NOAUTH"}', values: 0+3x80}
+      - {series: 'redis_sentinel_node_up{master_name="a",node="a"}', values: 1x40}
+      - {series: 'ha_active{service="redis",scope="a",holder="a"}', values: 1x40}
+      - {series: 'redis_sentinel_node_errors_total{node="a",error="NOAUTH"}', values: 0+15x40}
+      - {series: 'redis_sentinel_node_errors_total{node="a",error="OOM"}', values: 0+15x40}
+      - {series: 'redis_sentinel_node_errors_total{node="a",error="READONLY"}', values: 0+15x40}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="a",node="a",kind="clients"}', values: 1x40}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="a",node="a",kind="writes"}', values: 0x40}
+      - {series: 'redis_sentinel_node_up{master_name="b",node="b"}', values: 1x40}
+      - {series: 'ha_active{service="redis",scope="b",holder="b"}', values: 1x40}
+      - {series: 'redis_sentinel_node_errors_total{node="b",error="NOAUTH"}', values: 0+15x40}
+      - {series: 'redis_sentinel_node_errors_total{node="b",error="OOM"}', values: 0+15x40}
+      - {series: 'redis_sentinel_node_errors_total{node="b",error="READONLY"}', values: 0+15x40}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="b",node="b",kind="clients"}', values: 0x40}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="b",node="b",kind="writes"}', values: 1x40}
     promql_expr_test:
-      - eval_time: 15m
-        expr: 'count by (node) (max_over_time(ALERTS{alertname="RedisClientsRefused",alertstate="firing"}[15m]))'
-        exp_samples: [{labels: '{node="c1"}', value: 1}]
+      - eval_time: 8m
+        expr: 'count by (node) (ALERTS{alertname="RedisClientsRefused",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+      - eval_time: 8m
+        expr: 'count by (node) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"})'
+        exp_samples: [{labels: '{node="b"}', value: 1}]
+      - eval_time: 8m
+        expr: 'count by (node) (ALERTS{alertname="RedisWritesRefused",alertstate="firing"})'
+        exp_samples: [{labels: '{node="b"}', value: 1}]
 
   - name: "RedisDatasetReset: the failover of a is reported by RedisWritesLost; that of b lost no counted writes, and that of c is old"
     interval: 15s

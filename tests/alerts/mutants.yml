@@ -450,11 +450,7 @@
 - {rule: RedisSentinelTilt, name: every event, old: "{event=\"+tilt\"}", new: ""}
 
 # ---- Redis, evidence: replicas
-- {rule: RedisGhostSentinel, name: beside a missing one,
-   old: "unless on (master_name) (\n            redis:missing_sentinels:fresh > 0\n            and on (master_name) redis_sentinel_expected_sentinels\n          )",
-   new: ""}
-- {rule: RedisGhostSentinel, name: only where it is said how many there should be,
-   old: "\n            and on (master_name) redis_sentinel_expected_sentinels", new: ""}
+- {rule: RedisGhostSentinel, name: beside a missing one, old: "unless on (master_name) redis:missing_sentinels:fresh > 0", new: ""}
 - {rule: RedisGhostSentinel, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisGhostSentinel, name: for too short, old: "for: 10m", new: "for: 9m"}
 - {rule: "redis:missing_replicas", alert: RedisReplicaMissing, name: only if expected,
@@ -462,11 +458,7 @@
 - {rule: "redis:missing_replicas", alert: RedisReplicaListWrong, name: none is ever missing,
    old: "- redis:following_replicas:count", new: "- 99 * redis:following_replicas:count"}
 - {rule: RedisReplicaListWrong, name: minimum over observers, old: max by, new: min by}
-- {rule: RedisReplicaListWrong, name: beside a missing one,
-   old: "unless on (master_name) (\n            redis:missing_replicas > 0\n            and on (master_name) redis_sentinel_expected_replicas\n          )",
-   new: ""}
-- {rule: RedisReplicaListWrong, name: only where it is said how many there should be,
-   old: "\n            and on (master_name) redis_sentinel_expected_replicas", new: ""}
+- {rule: RedisReplicaListWrong, name: beside a missing one, old: "unless on (master_name) redis:missing_replicas > 0", new: ""}
 - {rule: RedisReplicaListWrong, name: ghosts hide unknown ones, old: or label_replace, new: or on (master_name) label_replace}
 - {rule: RedisReplicaListWrong, name: for too short, old: "for: 10m", new: "for: 9m"}
 - {rule: RedisReplicationLoop, name: minimum over observers, old: max by, new: min by}
@@ -1024,10 +1016,9 @@
 # ---- Episodes, and other installations
 - {rule: "redis:errors_stopped", alert: RedisReadOnlyErrors, name: bursts add up,
    old: "offset 90s", new: "offset 5m"}
-- {rule: "redis:refused_logins:background", alert: RedisClientsRefused, name: the usual rate is an incident,
-   old: "quantile_over_time(0.1,", new: "0 * quantile_over_time(0.1,"}
-- {rule: "redis:refused_logins:background", alert: RedisClientsRefused, name: the replicas are ignored,
-   old: "min by (master_name, error)", new: "0 * min by (master_name, error)"}
+- {rule: "redis:harmful_rejections", alert: RedisClientsRefused, name: a small share pages, old: max by, new: count by}
+- {rule: RedisReadOnlyErrors, name: the share of logins decides, old: 'kind="writes"', new: 'kind="clients"'}
+- {rule: RedisWritesRefused, name: the share of logins decides, old: 'kind="writes"', new: 'kind="clients"'}
 - {rule: RedisCanaryFailing, alert: RedisCanaryFailing, name: outages add up,
    old: "- on (job", new: "+ on (job"}
 - {rule: RedisDatasetReset, alert: RedisDatasetReset, name: any failover hides it,

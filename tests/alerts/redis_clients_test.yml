@@ -68,7 +68,6 @@ tests:
               summary: "a: the Sentinels cannot fail over now: no_eligible_replica"
               description: >-
                 If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports; n2: it is locked.
-                Too few Sentinels respond, they are in TILT, they disagree, or no replica is eligible.
 
   - name: "RedisNoMaster: a master that the Sentinels have forgotten fails new clients"
     interval: 15s
@@ -158,6 +157,7 @@ tests:
       - {series: 'redis_sentinel_node_up{master_name="a",node="n1"}', values: 1x30}
       - {series: 'ha_active{service="redis",scope="a",holder="n1"}', values: 1x30}
       - {series: 'redis_sentinel_node_errors_total{node="n1",error="NOAUTH"}', values: 0x12 100+100x18}
+      - {series: 'redis_sentinel_rejections_harmful{master_name="a",node="n1",kind="clients"}', values: 0x12 1x18}
     promql_expr_test:
       - eval_time: 420s
         expr: 'count by (alertname) (ALERTS{alertname=~"RedisFailoverNotPossible|RedisClientsRefused"})'

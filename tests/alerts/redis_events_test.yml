@@ -550,3 +550,30 @@ tests:
       - eval_time: 30m
         expr: 'count by (from) (ALERTS{alertname="RedisWritesLost",alertstate="firing"})'
         exp_samples: [{labels: '{from="m1"}', value: 1}]
+
+  - name: "RedisFailover: states the measured downtime and loss of a, and claims no failure of b"
+    interval: 15s
+    input_series:
+      - {series: 'ha_last_failover_info{service="redis",scope="a",from="m1",to="m2",kind="failover"}', values: 1x20}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 1x20}
+      - {series: 'ha_last_failover_outage_seconds{service="redis",scope="a"}', values: 7x20}
+      - {series: 'ha_last_failover_lost_low_seconds{service="redis",scope="a"}', values: 0x20}
+      - {series: 'ha_last_failover_lost_high_seconds{service="redis",scope="a"}', values: 2x20}
+      - {series: 'ha_last_failover_info{service="redis",scope="b",from="m1",to="m2",kind="unseen"}', values: 1x20}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="b"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RedisFailover
+        exp_alerts:
+          - exp_labels: {service: redis, scope: a, from: m1, to: m2, kind: failover, severity: warning, priority: P2,
+                         component: redis, site: all, master_name: a}
+            exp_annotations:
+              summary: "a: m2 took over from m1 (failover) at 00:00 UTC"
+              description: >-
+                A replica was promoted. Downtime: about 7s. Lost writes: at least 0s. At most: 2s. Check that the former
+                master follows the new one.
+          - exp_labels: {service: redis, scope: b, from: m1, to: m2, kind: unseen, severity: warning, priority: P2,
+                         component: redis, site: all, master_name: b}
+            exp_annotations:
+              summary: "b: m2 is the master's address in place of m1 (unseen) at 00:00 UTC"
+              description: The exporter observed no promotion. The same server may have a new address.

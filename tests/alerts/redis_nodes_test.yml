@@ -403,3 +403,28 @@ tests:
             exp_annotations:
               summary: "a/a: 90% of the allowed clients are connected"
       - {eval_time: 10m, alertname: RedisClientsNearLimit}
+
+  - name: "RedisDatasetReset: the master returns empty at a new address, so its counter begins at 1"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_dataset_resets_total{master_name="m",node="a"}', values: 1x20}
+      - {series: 'ha_cause_info{service="redis",scope="m",who="a",cause="lost_data"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (node) (ALERTS{alertname="RedisDatasetReset"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisPersistenceOff: replica b is never promoted, and needs no persistence"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_expected_persistence{master_name="m",kind="aof"}', values: 1x20}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="a"}', values: 1x20}
+      - {series: 'redis_sentinel_persistence_aof_enabled{node="a"}', values: 0x20}
+      - {series: 'redis_sentinel_node_replica_priority{node="a"}', values: 100x20}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="b"}', values: 1x20}
+      - {series: 'redis_sentinel_persistence_aof_enabled{node="b"}', values: 0x20}
+      - {series: 'redis_sentinel_node_replica_priority{node="b"}', values: 0x20}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (node) (ALERTS{alertname="RedisPersistenceOff"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}]

@@ -2,9 +2,8 @@
 rule_files: [../../alerts/redis-sentinel.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
-  - name: "RedisGhostSentinel: fires after 10 min, by the observer that sees it, e also where
-      nobody said how many there should be; b one that should be there is missing, c for less, d
-      missing are quiet; resolves"
+  - name: "RedisGhostSentinel: fires after 10 min, by the observer that sees it; b and e one that
+      should be there is missing, c for less, d missing are quiet; resolves"
     interval: 15s
     input_series:
       - {series: 'redis_sentinel_expected_sentinels{master_name="a"}', values: 3x80}
@@ -30,14 +29,10 @@ tests:
                          site: all}
             exp_annotations:
               summary: "a: 1 Sentinel is gone, but still listed"
-          - exp_labels: {master_name: e, severity: warning, priority: P2, component: redis,
-                         site: all}
-            exp_annotations:
-              summary: "e: 1 Sentinel is gone, but still listed"
       - {eval_time: 15m, alertname: RedisGhostSentinel}
 
   - name: "RedisReplicaListWrong: ghosts and unknown ones fire after 10 min, seen by one of two
-      observers, e also where nobody said how many there should be; b one that should be there is
+      observers; b and e one that should be there is
       missing, c for less, d missing are quiet; resolves"
     interval: 15s
     input_series:
@@ -68,10 +63,6 @@ tests:
                          component: redis, site: all}
             exp_annotations:
               summary: "a: 1 ghost replica"
-          - exp_labels: {master_name: e, kind: ghost, severity: warning, priority: P2,
-                         component: redis, site: all}
-            exp_annotations:
-              summary: "e: 1 ghost replica"
           - exp_labels: {master_name: a, kind: unknown, severity: warning, priority: P2,
                          component: redis, site: all}
             exp_annotations:

@@ -149,7 +149,6 @@ def promote_two(scene: Scene) -> None:
 
 def lose_user(scene: Scene) -> None:
     """Causes a failover after which logins fail, because the application's user exists only on the old master."""
-    scene.await_scrapes(4)  # The rule compares with the usual rate of refused logins.
     scene["r1"].kill("redis")
     time.sleep(10)
     for name in ("r2", "r3"):

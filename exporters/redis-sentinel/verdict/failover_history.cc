@@ -62,7 +62,8 @@ bool FailoverHistory::RecordChange(const MasterChange& change, const Membership&
   const std::string from = is_first ? service.last_holder() : members.master();
   if (from.empty() || !AreDistinct(members, from, change)) return false;
   const bool watched = WasWatching(members, change.end);
-  const std::string kind = !watched ? "unseen" : progress.requested ? "switchover" : "failover";
+  const bool saw_promotion = watched && (change.promoted || progress.requested);
+  const std::string kind = !saw_promotion ? "unseen" : progress.requested ? "switchover" : "failover";
   const std::optional<Outage>& outage = service.open_outage();
   service.Failover({now.Unix(is_first ? change.end : BestEstimate(change, outage)), from, change.to, kind, {}});
 

@@ -79,6 +79,7 @@ struct MasterChange {
   std::string to;
   Instant begin, end;            // The change happened between these times.
   std::optional<Instant> event;  // When a Sentinel published it. Absent if only polls revealed it.
+  bool promoted = true;          // False if the Sentinels have never failed over, and were only given another address.
 };
 
 // Membership without Sentinel. The configuration names the servers, and the roles that they report decide which one is

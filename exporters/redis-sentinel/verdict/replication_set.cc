@@ -233,7 +233,7 @@ void ReplicationSet::FollowMajority(Instant at, const Now& now) {
   const auto choice = announcement.Choose(members_.sentinels, members_.nodes.all(), at);
   if (!choice) return;
   if (!choice->same_server) {
-    ChangeMaster({choice->node, choice->not_before, at, std::nullopt}, failover_.state(), now);
+    ChangeMaster({choice->node, choice->not_before, at, std::nullopt, choice->config_epoch > 0}, failover_.state(), now);
   } else if (choice->node != announced()) {
     availability_.RenameMaster(announced(), choice->node);
     announcement.Rename(choice->node);

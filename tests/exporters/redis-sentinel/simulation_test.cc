@@ -398,6 +398,7 @@ std::set<std::string> Judge(const World& world, unsigned seed) {
     if (traced) std::cout << change.kind << " from " << change.from << " to " << change.to << " at " << at << "\n";
     // If a single Sentinel reports a name of its own, a restarted server may look like another one.
     const bool unsure = own.alias && own.sentinels == 1 && own.way != Way::kOpen;
+    if (site.epoch == 0 && change.kind != "unseen") broken.insert("a new address is called a failover");
     if (!replaced && !unsure) broken.insert("a change of master that nobody made");
     if (replaced && !own.clock && at < named - 3) broken.insert("a change of master is dated before it");
   }
