@@ -429,6 +429,10 @@ double ShutdownSeconds(const Scenario& scenario) {
       .shutdown_timeout_seconds.value_or(kDefaultShutdownTimeoutSeconds);
 }
 
+double LoadSeconds(const Info& master) {
+  return std::round(static_cast<double>(master.memory_used_bytes.value_or(0)) / kLoadBytesPerSecond);
+}
+
 // The longer of two outages: the failover, and a restart that ends at about the time when the failover begins.
 double Downtime(const Scenario& scenario, int successor_requires, double sync_delay_seconds) {
   const std::string& name = scenario.set.nodes.announced;
@@ -438,11 +442,36 @@ double Downtime(const Scenario& scenario, int successor_requires, double sync_de
     parallel_syncs = std::min(parallel_syncs, std::max(1, view->reported.master.parallel_syncs));
   const double failover = kElectionSeconds + kReconnectSeconds * std::ceil(1.0 * successor_requires / parallel_syncs);
 
-  const double load = std::round(static_cast<double>(master.memory_used_bytes.value_or(0)) / kLoadBytesPerSecond);
+  const double load = LoadSeconds(master);
   const bool needs_replica = master.good_replicas || successor_requires > 0;
   const double restart = load + (needs_replica ? kReconnectSeconds + sync_delay_seconds + load : 0);
 
   return ShutdownSeconds(scenario) + DetectionSeconds(scenario) + std::max(failover, restart);
+}
+
+// Names the longest avoidable delay, or else the detection.
+std::string WhyDowntimeIsLong(const Scenario& scenario, double sync_delay_seconds) {
+  const double shutdown = ShutdownSeconds(scenario);
+  const double load = LoadSeconds(scenario.MasterInfo());
+  const double longest = std::max({shutdown, load, sync_delay_seconds});
+  if (longest == 0 || ExcessiveDownAfterSeconds(scenario.set))
+    return "The Sentinels wait " + RoundedInWords(DetectionSeconds(scenario)) +
+           ": lower down-after-milliseconds, or raise objectives.rto.";
+  const std::string delay = RoundedInWords(longest);
+  if (longest == shutdown) return "A shutdown would wait " + delay + " for a lagging replica: let it catch up first.";
+  if (longest == load) return "After a quick restart, loading the data takes about " + delay + ": switch over first.";
+  return "After a quick restart, writes wait " + delay +
+         " for a full copy to begin; repl-diskless-sync-delay 0 avoids that.";
+}
+
+std::string WhyLossIsLarge(const Scenario& scenario, double reboot_seconds, double failover_seconds) {
+  const double objective = scenario.set.options.rpo_objective_seconds;
+  if (failover_seconds > objective) return "The replica that would be promoted is behind: let it catch up first.";
+  if (reboot_seconds <= objective)
+    return "A master that returns during the failover discards its writes: switch over first.";
+  if (scenario.MasterInfo().aof_enabled == true)
+    return "A crash would lose the writes since the last fsync: switch over first.";
+  return "A crash would lose the writes since the last snapshot: run BGSAVE on the master first.";
 }
 
 // The sessions of the Sentinels and of the exporter outlive a changed address, certificate or password.
@@ -485,12 +514,14 @@ void CheckSuccessors(const Scenario& scenario, const NodeNames& candidates, Chec
 // What lies between the servers, or in the clients, is invisible to the exporter.
 void AssumePaths(const Scenario& scenario, const NodeNames& candidates, int successor_requires, Checklist& list) {
   const SetSnapshot& set = scenario.set;
-  list.Assume("The Sentinels have not lost each other in the last few seconds.");
-  list.Assume("Clients that use EVALSHA load their scripts again after a NOSCRIPT error.");
-  if (successor_requires > 0) list.Assume("The remaining replicas can connect to the new master, which needs them.");
-  if (set.route == nullptr) return list.Assume("Clients ask the Sentinels for the new master: no route is configured.");
+  list.AssumeInGeneral("The Sentinels have not lost each other in the last few seconds.");
+  list.AssumeInGeneral("Clients that use EVALSHA load their scripts again after a NOSCRIPT error.");
+  if (successor_requires > 0)
+    list.AssumeInGeneral("The remaining replicas can connect to the new master, which needs them.");
+  if (set.route == nullptr)
+    return list.AssumeInGeneral("Clients ask the Sentinels for the new master: no route is configured.");
   const std::string route = "The proxy or Service at " + set.route->address();
-  list.Assume(route + " follows the new master at once.");
+  list.AssumeInGeneral(route + " follows the new master at once.");
   std::vector<std::string> untested;
   std::ranges::set_difference(candidates, set.route->masters_reached(), std::back_inserter(untested));
   if (!untested.empty())
@@ -517,15 +548,20 @@ void CheckMasterFailure(const Scenario& scenario, Checklist& list) {
   const std::optional<double> reboot_loss = CheckQuickReboot(scenario, list);
   const std::optional<double> failover_loss = FailoverLoss(scenario, candidates);
   const double former_master_loss = CheckFormerMaster(scenario, list);
-  if (reboot_loss && failover_loss) list.ExpectLoss(std::max({*reboot_loss, *failover_loss, former_master_loss}));
 
-  const double sync_delay = SyncDelaySeconds(scenario, candidates);
+  // A refusal for a missed objective quotes the sentences after the first.
   std::string summary = "The Sentinels promote a replica automatically.";
-  if (sync_delay > kReconnectSeconds)
-    summary += " After a quick restart, writes wait " + RoundedInWords(sync_delay) +
-               " for a full copy to begin; repl-diskless-sync-delay 0 avoids that.";
-  if (reboot_loss > scenario.set.options.rpo_objective_seconds && scenario.MasterInfo().aof_enabled != true)
-    summary += " A crash would lose the writes since the last snapshot: run BGSAVE on the master first.";
-  const bool proven = !HasUnmeasuredScript(scenario);
-  list.ExpectFailover(summary, proven ? std::optional(Downtime(scenario, required, sync_delay)) : std::nullopt);
+  if (reboot_loss && failover_loss) {
+    const double loss = std::max({*reboot_loss, *failover_loss, former_master_loss});
+    list.ExpectLoss(loss);
+    if (loss > scenario.set.options.rpo_objective_seconds)
+      summary += " " + WhyLossIsLarge(scenario, *reboot_loss, *failover_loss);
+  }
+  if (HasUnmeasuredScript(scenario))
+    return list.ExpectFailover(summary + " The client-reconfig-script has not been timed yet.", std::nullopt);
+  const double sync_delay = SyncDelaySeconds(scenario, candidates);
+  const double downtime = Downtime(scenario, required, sync_delay);
+  if (downtime > scenario.set.service.options().rto_objective_seconds)
+    summary += " " + WhyDowntimeIsLong(scenario, sync_delay);
+  list.ExpectFailover(summary, downtime);
 }

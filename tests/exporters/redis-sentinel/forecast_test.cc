@@ -438,9 +438,11 @@ TEST(RedisForecast, DowntimeFollowsTheCurrentTimeouts) {
   Hosts slow_detection;
   slow_detection.adjust = [](auto& view) { view.master.down_after = 30s; };
   EXPECT_EQ(slow_detection.Answer(k1), "rto failed");
+  EXPECT_THAT(slow_detection.Without(k1).why, testing::HasSubstr("lower down-after"));
   Hosts slow_load;
   slow_load.info[k1].memory_used_bytes = 2'000'000'000;
   EXPECT_EQ(slow_load.Answer(k1), "rto failed");
+  EXPECT_THAT(slow_load.Without(k1).why, testing::HasSubstr("loading the data"));
   Hosts slow_copy;
   slow_copy.RequireReplicas(1);
   slow_copy.settings->sync_delay_seconds = 20;
@@ -450,6 +452,7 @@ TEST(RedisForecast, DowntimeFollowsTheCurrentTimeouts) {
   EXPECT_EQ(slow_shutdown.Answer(k1), "yes");
   slow_shutdown.info[k1].replicas->back().lag_seconds = 5;
   EXPECT_EQ(slow_shutdown.Answer(k1), "rto failed");
+  EXPECT_THAT(slow_shutdown.Without(k1).why, testing::HasSubstr("lagging replica"));
 }
 
 TEST(RedisForecast, DetectionTakesAsLongAsTheSlowestSentinelThatTheQuorumNeeds) {
@@ -485,6 +488,7 @@ TEST(RedisForecast, MinReplicasAddsTheDelayOfAFullCopy) {
 TEST(RedisForecast, AMasterThatReturnsDuringTheFailoverLosesWrites) {
   Hosts hosts;
   hosts.options.rpo_objective_seconds = 5;
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("returns during the failover"));
   EXPECT_EQ(hosts.Answer(k1), "rpo failed");
   hosts.RequireReplicas(1);
   EXPECT_EQ(hosts.Answer(k1), "yes");
@@ -519,6 +523,7 @@ TEST(RedisForecast, LossIsThatOfTheReplicaThatSentinelPrefers) {
   hosts.adjust = [](auto& view) { view.replicas[0].priority = 10; };
   EXPECT_EQ(hosts.Answer(k1), "rpo failed");
   EXPECT_EQ(hosts.Without(k1).lost_seconds, 12);
+  EXPECT_THAT(hosts.Without(k1).why, testing::HasSubstr("is behind"));
 }
 
 TEST(RedisForecast, EveryReplicaThatMayBeChosenMustBeVerified) {
