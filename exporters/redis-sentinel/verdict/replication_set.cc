@@ -29,6 +29,19 @@ std::set<std::string> SeedsOf(const DeploymentOptions& options) {
   return names;
 }
 
+// An outage keeps its first cause, so a silence is named only once it has ended or lasted. Redis admits to a script only
+// after busy-reply-threshold, when the Sentinels may already have replaced it. They then kill the script at once, so only
+// the count of its replies may remain. `node` still holds the previous poll.
+const Cause* WhyMasterWasSilent(const WatchedNode& node, const NodeLook& look, Instant at) {
+  constexpr Duration kAdmitsScriptWithin = std::chrono::seconds(30);
+  if (!node.master_since || !node.silence) return nullptr;
+  const bool counted_busy = look.info && !HasRestarted(node, *look.info) && look.info->busy_errors_total > node.busy_errors;
+  if (counted_busy || IsBusy(look.status)) return &kBusy;
+  const bool is_settled = look.info || at - node.silence->first > kAdmitsScriptWithin;
+  if (!is_settled || !IsUnanswered(OutcomeOf(node.last->status))) return nullptr;
+  return node.refused ? &kNotRunning : &kMasterUnresponsive;
+}
+
 }  // namespace
 
 ReplicationSet::ReplicationSet(const DeploymentOptions& options, const std::string& scope)
@@ -98,10 +111,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   const bool master_stopped = is_master && node->result == Result::kOk && result != Result::kOk;
   const bool same_process = !look.info || !HasRestarted(*node, *look.info);
   const bool was_frozen = look.info && SplitBrainWatch::WasFrozen(*node, *look.info, e.end);
-  // Redis admits to a script only after busy-reply-threshold, when the Sentinels may already have replaced it. They then
-  // kill the script at once, so only the count of its replies may remain.
-  const bool was_busy = look.info ? same_process && look.info->busy_errors_total > node->busy_errors : IsBusy(look.status);
-  if (was_busy && node->master_since && node->silence) ExplainOutage({&kBusy, look.node}, node->silence->first, now);
+  if (const Cause* cause = WhyMasterWasSilent(*node, look, e.end)) ExplainOutage({cause, look.node}, node->silence->first, now);
   if (incidents_.ObserveNode(look, *node, is_master, e.end, now)) availability_.NoteTrouble(e.end);
   members_.nodes.Observe(e, look, result, StandingOf(members_, look.node, e.end));
 
@@ -112,7 +122,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   availability_.ObserveNode(e, look, outcome, same_process, ContextAt(now));
   if (is_master && result == Result::kFail) {
     last_failure_ = {{WhyDown(NodesAt(now)), look.node}};
-    ExplainOutage(last_failure_.front(), e.end, now);
+    if (last_failure_.front().cause != &kMasterUnresponsive) ExplainOutage(last_failure_.front(), e.end, now);
   }
   if (is_master && clients_.CannotFindMaster(members_, e.end)) CountFailedClient({Result::kFail, e.begin, e.end}, now);
   if (master_stopped && !availability_.path_blocked(e.end)) availability_.NoteTrouble(e.end);
@@ -206,11 +216,8 @@ void ReplicationSet::ObserveNewClient(const Look& poll, const std::string& serve
   if (const auto failed = clients_.ObserveServer(poll, server, status, members_)) CountFailedClient(*failed, now);
 }
 
-// Some causes say no more than that the master is gone.
 void ReplicationSet::ExplainOutage(const Found& found, Instant failed, const Now& now) {
-  const Cause* cause = found.cause;
-  if (cause == nullptr || cause == &kMasterUnresponsive || cause == &kNotRunning || cause == &kIsReplica) return;
-  service().Explain(now.Unix(failed), found.who + ": " + std::string(cause->is));
+  if (found.cause != nullptr) service().Explain(now.Unix(failed), found.who + ": " + std::string(found.cause->is));
 }
 
 void ReplicationSet::CountFailedClient(const Attempt& attempt, const Now& now) {
