@@ -19,6 +19,7 @@ constexpr Duration kSlowFor = 10s;
 constexpr Duration kFailoverAfterDetection = 8s;
 // Clients retry, so they survive a connection storm in which the server accepts them most of the time.
 constexpr double kOutageShare = 0.5;
+constexpr Duration kCanaryWindow = 3min;  // That of RedisCanaryFailing.
 
 ServiceOptions ToServiceOptions(const DeploymentOptions& options, const std::string& scope, Duration down_after = {}) {
   ServiceOptions service;
@@ -122,9 +123,25 @@ void Availability::ObserveMaster(const RedisEvidence& e, const NodeLook& look, P
   Settle(e.end, context);
 }
 
+void Availability::TimeCanary(const Look& write, const absl::Status& status) {
+  const bool failed = !status.ok() && !absl::IsUnauthenticated(status) && !absl::IsPermissionDenied(status);
+  if ((failed || canary_.failing_until) && !service_.open_outage())
+    canary_.failed_periods.emplace_back(write.end, write.end - canary_.failing_until.value_or(write.begin));
+  canary_.failing_until = failed ? std::optional(write.end) : std::nullopt;
+  std::erase_if(canary_.failed_periods, [&](auto& period) { return write.end - period.first > kCanaryWindow; });
+}
+
+Duration Availability::CanaryFailedFor(Instant now) const {
+  Duration total{};
+  for (auto& [end, length] : canary_.failed_periods)
+    if (now - end <= kCanaryWindow) total += length;
+  return total;
+}
+
 void Availability::ObserveCanary(const RedisEvidence& e, const WriteLook& look, const Context& context) {
   const Membership& members = context.members;
   if (look.node != members.master()) return;
+  TimeCanary(e, look.status);
   const WatchedNode& node = members.nodes.Of(look.node);
   const PollOutcome outcome =
       look.status.ok() ? PollOutcome::kWorking : OutcomeOfError(members, look.node, look.status, e);

@@ -124,6 +124,8 @@ class Availability {
   bool wants_fast_polls(Instant now) const { return now < fast_until_; }
 
   bool canary_fails(Instant now) const { return canary_.failed && now - *canary_.failed <= canary_stale_after_; }
+  // For how long its writes have failed in the last three minutes, apart from outages.
+  Duration CanaryFailedFor(Instant now) const;
   bool path_blocked(Instant now) const { return pending_.path_blocked(now); }
   bool intermittent() const { return intermittent_; }  // Failures keep recurring between successes.
   Service& service() { return service_; }
@@ -134,10 +136,13 @@ class Availability {
     std::optional<Instant> failed;     // When the newest write ended, if it failed.
     std::optional<Instant> succeeded;  // When the newest successful write began.
     std::optional<Attempt> first_unanswered;
+    std::optional<Instant> failing_until;  // Unlike `failed`, these include the failures that prove no outage.
+    std::deque<std::pair<Instant, Duration>> failed_periods;  // By their ends.
   };
 
   void ObserveMaster(const RedisEvidence& evidence, const NodeLook& look, PollOutcome outcome, bool same_process,
                      const Context& context);
+  void TimeCanary(const Look& write, const absl::Status& status);
   Corroboration CorroboratePending(Instant at, const Context& context) const;
   void Count(const Attempt& attempt, const Context& context, bool merely_slow = false);
 

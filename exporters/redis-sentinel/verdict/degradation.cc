@@ -141,6 +141,7 @@ std::vector<Found> DegradationsOf(const SetSnapshot& set) {
     if (const Info* info = set.nodes.Answer(name))
       for (const Cause* cause : FaultsOfNode(set, name, *info))
         if (cause != nullptr) faults.push_back({cause, name});
+  if (set.canary_failed_for > std::chrono::minutes(1)) faults.push_back({&kCanaryOftenFails, set.nodes.announced});
   AddMissingServers(set, faults);
   AddFaultsOfSentinels(set, faults);
   return faults;

@@ -301,6 +301,7 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .node_names = members_.nodes.Names(announced(), now.at),
       .stale_entries = size_.StaleEntries(members_, options_.expected_replicas, now.at),
       .path_blocked = availability_.path_blocked(now.at),
+      .canary_failed_for = availability_.CanaryFailedFor(now.at),
       .blocking_clients = clients_.Blocking(members_, now.at),
       .last_failure = availability_.intermittent() ? last_failure_ : std::vector<Found>(),
       .client_troubles = clients_.Troubles(now.at),

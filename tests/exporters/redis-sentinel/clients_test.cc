@@ -642,6 +642,14 @@ TEST_F(KnownCauses, AShortBacklogIsANoteUnlessItHasAnObjective) {
   EXPECT_EQ(Status().now.runbook, "RedisBacklogTooSmall");
 }
 
+TEST_F(KnownCauses, ACanaryThatOftenTimesOutWithoutAnOutage) {
+  auto write = [&] { Post(WriteLook{"mymaster", k1, second % 2 == 0 ? kTimeout : absl::OkStatus()}); };
+  Run(100, write);
+  EXPECT_EQ(Causes(), "");
+  Run(30, write);
+  EXPECT_EQ(Causes(), k1 + " canary_often_fails");
+}
+
 TEST_F(KnownCauses, AMissingSentinelOrALoopIsNotOk) {
   sentinels.pop_back();
   nodes[k2]->master = Address(k2);
