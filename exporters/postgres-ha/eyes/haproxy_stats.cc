@@ -105,9 +105,10 @@ Tri TakesSessions(std::string_view status) {
   return state == "up" || state == "going_down" || state == "no_check";
 }
 
+// HAProxy resets the code to 0 when a check begins, and shows UNK or INI until the first one has ended.
 Tri Declined(std::string_view check, std::string_view code) {
-  if (check == "L7STS") return ToInteger(std::string(code)) ? Tri(code == "503") : Tri();
-  for (auto* known : {"UNK", "INI", "SOCKERR", "L4OK", "L4TOUT", "L4CON", "L6OK", "L6TOUT", "L6RSP", "L7OK", "L7OKC", "L7TOUT", "L7RSP"})
+  if (check == "L7STS") return ToInteger(std::string(code)) > 0 ? Tri(code == "503") : Tri();
+  for (auto* known : {"SOCKERR", "L4OK", "L4TOUT", "L4CON", "L6OK", "L6TOUT", "L6RSP", "L7OK", "L7OKC", "L7TOUT", "L7RSP"})
     if (check == known) return false;
   return Tri();
 }

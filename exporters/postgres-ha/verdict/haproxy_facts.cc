@@ -44,6 +44,17 @@ std::optional<bool> MismatchOf(const HaproxyStatus::Server& server, const Member
   return std::nullopt;
 }
 
+// A check that is under way hides the HTTP status of the previous one, which still holds.
+HaproxyLook WithFinishedChecks(HaproxyLook look, const HaproxyLook& before) {
+  for (auto& server : look.servers) {
+    if (server.check_status != "L7STS" || !server.declined.IsUnknown()) continue;
+    for (auto& known : before.servers)
+      if (known.proxy == server.proxy && known.server == server.server && known.check_status == server.check_status)
+        server.declined = known.declined;
+  }
+  return look;
+}
+
 }  // namespace
 
 HaproxyFacts::Changes HaproxyFacts::ChangesOf(const HaproxyLook& look, Instant end,
@@ -64,7 +75,7 @@ HaproxyFacts::Changes HaproxyFacts::ChangesOf(const HaproxyLook& look, Instant e
 void HaproxyFacts::Step(const std::string& site, const HaproxyLook& look, Instant end) {
   Polled& seen = seen_[{site, look.name}];
   if (look.answered) seen.changes = ChangesOf(look, end, seen.changes);
-  seen.look = look;
+  seen.look = WithFinishedChecks(look, seen.look);
   seen.end = end;
   std::erase_if(seen_, [&](auto& item) { return end - item.second.end > kForgetHaproxyAfter; });
 }

@@ -340,4 +340,21 @@ TEST(HaproxyMismatch, FollowsTheVerdict) {
   EXPECT_THAT(PageOf(set, 0.7), HasSubstr(pg2 + "1"));
 }
 
+TEST(HaproxyChecks, PreviousStatusHoldsWhileACheckIsUnderWay) {
+  DataSetOptions options = OneSite();
+  options.sites[0].haproxies = {{"unix:/stats", "primary", "replicas", {}}};
+  for (bool declined : {true, false}) {
+    HaproxyFacts facts;
+    HaproxyServer server;
+    server.proxy = "primary";
+    server.server = "pg2";
+    server.check_status = "L7STS";
+    for (Tri shown : {Tri(declined), Tri(), Tri()}) {
+      server.declined = shown;
+      facts.Step("on-premise", HaproxyLook{"unix:/stats", true, {server}}, At(0));
+      EXPECT_EQ(facts.Status(options, {}, {}, At(0)).at(0).servers.at(0).declined, declined);
+    }
+  }
+}
+
 }  // namespace haproxy_facts_test

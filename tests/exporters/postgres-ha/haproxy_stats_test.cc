@@ -116,6 +116,11 @@ TEST(HaproxyStats, KnowsWhomPatroniDeclined) {
   EXPECT_TRUE(One("DOWN,L4CON,", "status,check_status,check_code").declined.IsNo());
 }
 
+TEST(HaproxyStats, UnfinishedCheckIsNoResult) {
+  for (auto* fields : {"DOWN,* L7STS,0", "DOWN,* L7STS,", "DOWN,INI,", "DOWN,* INI,", "DOWN,UNK,"})
+    EXPECT_TRUE(One(fields, "status,check_status,check_code").declined.IsUnknown()) << fields;
+}
+
 TEST(HaproxyStats, ABackupTakesSessionsOnlyWhereNobodyElseDoes) {
   for (bool down : {false, true}) {
     auto servers = ParseHaproxyStats("# pxname,svname,type,status,bck,\nreplicas,pg1,2,UP,1,\n"
