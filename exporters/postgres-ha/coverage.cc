@@ -28,6 +28,10 @@ void AddStoreGaps(const SiteSnapshot& site, const CoverageGap::Entry& entry, std
         {"Forecasts need Patroni's store. For another one than etcd, set store_servers; on Kubernetes, to [].",
          {R"(etcd: {endpoints: ["http://ETCD-HOST:2379"]})"},
          entry});
+  if (std::ranges::any_of(site.store.looks, &EtcdLook::hides_status))
+    gaps.push_back({.why = "etcd shows its leader, size and alarms only to the role root. Health and forecasts do not "
+                           "need them. To export them all the same, run:",
+                    .commands = {"etcdctl user grant-role " + site.etcd.http.user + " root"}});
   const std::vector<std::string> unlisted = UnlistedVoters(site.store);
   if (unlisted.empty()) return;
   std::vector<std::string> endpoints = site.etcd.endpoints;

@@ -164,6 +164,7 @@ struct EtcdLook {
   std::optional<int> voters = {};  // Of the whole etcd, according to its member list.
   std::string name = {};           // In that list.
   std::map<std::string, std::string> voter_urls = {};  // By member ID: the first URL that it announces to clients.
+  bool hides_status = false;       // The user may read only its health and the member list.
 };
 
 // One connection attempt to a server of a store other than etcd.

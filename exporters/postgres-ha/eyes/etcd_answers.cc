@@ -109,9 +109,14 @@ void ReadEtcdMemberList(std::string_view body, EtcdLook& look) {
   constexpr std::size_t kMostVoters = 16;
   auto json = Parse(body);
   if (!json.ok()) return;
+  if (look.member_id.empty()) look.member_id = json->view()["header"]["member_id"].String().value_or("");
   for (JsonView member : json->view()["members"].Items()) {
-    if (member["ID"].String() == look.member_id) look.name = member["name"].String().value_or("");
-    if (member["isLearner"].Bool() == true) continue;
+    const bool is_learner = member["isLearner"].Bool() == true;
+    if (member["ID"].String() == look.member_id) {
+      look.name = member["name"].String().value_or("");
+      look.learner = is_learner;
+    }
+    if (is_learner) continue;
     look.voters = look.voters.value_or(0) + 1;
     if (look.voter_urls.size() == kMostVoters) continue;
     for (JsonView announced : member["clientURLs"].Items()) {

@@ -69,6 +69,10 @@ absl::Status EtcdClient::Watch(HttpStream& stream, const std::string& json,
   return stream.Open(url_ + "/v3/watch", json, deadline, token_);
 }
 
+void EtcdClient::AddMembers(const Deadline& deadline, EtcdLook& look) {
+  if (auto list = Ask("/v3/cluster/member/list", "{}", deadline); list.ok()) ReadEtcdMemberList(*list, look);
+}
+
 absl::Status EtcdClient::Look(const Deadline& deadline, EtcdLook& look) {
   look.endpoint = endpoint_;
   auto body = Ask("/v3/maintenance/status", "{}", deadline);
@@ -79,8 +83,12 @@ absl::Status EtcdClient::Look(const Deadline& deadline, EtcdLook& look) {
     if (!status.ok()) return status.status();
     look = *std::move(status);
     look.endpoint = endpoint_;
-    look.healthy = false;
+  } else {
+    // Since 3.5.28 the status needs the role root. Every user may read the member list, which is enough for forecasts.
+    AddMembers(deadline, look);
+    look.answered = look.hides_status = look.voters.has_value();
   }
+  if (look.answered) look.healthy = false;
   auto reply = client_.Get(url_ + "/health", deadline);
   if (look.answered && absl::IsDeadlineExceeded(reply.status())) return absl::OkStatus();
   if (!reply.ok()) return reply.status();
@@ -88,7 +96,7 @@ absl::Status EtcdClient::Look(const Deadline& deadline, EtcdLook& look) {
   if (!healthy.ok()) return healthy.status();
   look.answered = true;
   look.healthy = *healthy;
-  return denied;
+  return look.hides_status ? absl::OkStatus() : denied;
 }
 
 HttpOptions EtcdHttpFor(HttpOptions http, const std::string& configured_url) {

@@ -30,6 +30,8 @@ class EtcdClient {
   // quorum; a member that gives it, but not its health by `deadline`, waits for one: it is not
   // healthy. Asking for health costs an entry in the log of etcd 3.4.
   absl::Status Look(const Deadline& deadline, EtcdLook& look);
+  // Adds what the member list says, if it can be read.
+  void AddMembers(const Deadline& deadline, EtcdLook& look);
   // The body of the answer to POST `path`.
   absl::StatusOr<std::string> Ask(const std::string& path, const std::string& json,
                                   const Deadline& deadline);

@@ -1,7 +1,5 @@
 #include "exporters/postgres-ha/eyes/etcd_eye.h"
 
-#include "exporters/postgres-ha/eyes/etcd_answers.h"
-
 EtcdEye::EtcdEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string site, std::string url,
                  HttpOptions http)
     : board_(std::move(board)), site_(std::move(site)), client_(std::move(url), std::move(http)) {}
@@ -10,8 +8,7 @@ Next EtcdEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   EtcdLook look;
   auto status = client_.Look(deadline, look);
-  if (look.has_leader == true)
-    if (auto list = client_.Ask("/v3/cluster/member/list", "{}", deadline); list.ok()) ReadEtcdMemberList(*list, look);
+  if (look.has_leader == true) client_.AddMembers(deadline, look);
   const Instant end = Clock::now();
   // A member that turns us away (a certificate, a password, a right) may be well: nothing is said of it.
   if (look.answered || absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status))

@@ -168,6 +168,22 @@ TEST(EtcdClient, ARefusedLoginIsTriedAtOnceWithAnotherPassword) {
   EXPECT_EQ(gateway.Count("authenticate"), 2);
 }
 
+TEST(EtcdClient, UserWithoutTheRoleRootLearnsTheMembers) {
+  Gateway gateway([&](const std::string& r) -> Reply {
+    if (Has(r, "/v3/auth/authenticate")) return {200, R"({"token":"t"})"};
+    if (Has(r, "GET /health ")) return {200, R"({"health":"true"})"};
+    if (!Has(r, "/member/list")) return {403, R"({"error":"etcdserver: permission denied"})"};
+    return {200, R"({"header":{"member_id":"8"},"members":[{"ID":"7"},{"ID":"8","name":"b","isLearner":true}]})"};
+  });
+  EtcdLook look;
+  EXPECT_TRUE(EtcdClient(gateway.url(), As("eye")).Look(Deadline::In(5s), look).ok());
+  EXPECT_EQ(look.healthy, true);
+  EXPECT_EQ(look.voters, 1);
+  EXPECT_EQ(look.name, "b");
+  EXPECT_TRUE(look.learner && look.hides_status);
+  EXPECT_EQ(IdentifyEtcd({gateway.url(), As("eye")}, "127.0.0.1", Deadline::In(5s)).value_or(""), "8");
+}
+
 TEST(EtcdClient, AnEtcdWithoutUsersNeedsNoLogin) {
   Gateway gateway([&](const std::string& r) -> Reply {
     if (!Has(r, "/v3/auth/authenticate")) return {200, "{}"};
