@@ -60,8 +60,10 @@ bool MayHoldSecret(const std::string& value) {
 // Returns the difference with the values that may be shown.
 Difference JudgeDifference(const std::string& name, const std::string& active, const std::string& successor,
                            const DifferenceRules& rules) {
-  const bool is_secret = NamesSecret(name) || MatchesPattern(kSecretNames, name) ||
-                         MatchesPattern(rules.secrets, name) || MayHoldSecret(active) || MayHoldSecret(successor);
+  const auto hides = [&](const std::string& value) {
+    return MayHoldSecret(value) || (rules.is_secret != nullptr && rules.is_secret(name, value));
+  };
+  const bool is_secret = NamesSecret(name) || MatchesPattern(kSecretNames, name) || hides(active) || hides(successor);
   const auto shown = [&](const std::string& value) -> std::string {
     if (value.empty()) return "(none)";
     return is_secret ? "(hidden)" : OneLine(Abbreviate(value, kMaxShownValueBytes));

@@ -36,9 +36,9 @@ struct DifferenceRule {
 
 struct DifferenceRules {
   std::vector<DifferenceRule> rules;
-  // A pattern for further properties whose values are never shown. Passwords, tokens, keys, commands and connection
-  // strings are recognised without it.
-  std::string_view secrets = {};
+  // Finds further values that are never shown. Passwords, tokens, keys, commands and connection strings are recognised
+  // without it.
+  bool (*is_secret)(const std::string& name, const std::string& value) = nullptr;
 };
 
 struct Difference {

@@ -15,7 +15,7 @@ bool IsLower(const std::string& active, const std::string& successor) {
 
 const DifferenceRules kRules{{{"max_connections", DifferenceEffect::kBreaking, "clients would be refused", IsLower},
                               {"max_connections|*_directory", DifferenceEffect::kHarmless}},
-                             "licence"};
+                             [](const std::string& name, const std::string&) { return name == "Licence"; }};
 const ServerProperties kLeader = {{"max_connections", "100"}, {"data_directory", "/a"}, {"work_mem", "4MB"}};
 
 class Differences : public testing::Test {

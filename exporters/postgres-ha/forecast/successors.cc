@@ -56,6 +56,17 @@ bool ListensAsWidely(Value leader, Value successor) {
   return breadth(successor) >= breadth(leader);
 }
 
+bool IsNumberOrSwitch(std::string_view value) {
+  constexpr std::string_view kUnits[] = {"", "us", "ms", "s", "min", "B", "kB", "MB", " x 8kB"};
+  const std::string_view unit = value.substr(std::min(value.find_first_not_of("-.0123456789"), value.size()));
+  return value == "on" || value == "off" || std::ranges::count(kUnits, unit) > 0;
+}
+
+// An extension's setting has a dot in its name, and may hold anything. Properties other than settings have a space.
+bool IsTextOfExtension(const std::string& name, Value value) {
+  return name.find('.') != name.npos && name.find(' ') == name.npos && !IsNumberOrSwitch(value);
+}
+
 constexpr DifferenceEffect kHarmless = DifferenceEffect::kHarmless;
 constexpr DifferenceEffect kUnjudged = DifferenceEffect::kUnknown;
 constexpr DifferenceEffect kBreaking = DifferenceEffect::kBreaking;
@@ -137,8 +148,7 @@ const DifferenceRules kPostgresDifferences = {
             {"version", kHarmless, {}, HasSameMajorVersion},
             {"server_version|server_version_num", kHarmless},
         },
-    // An extension's settings have a dot in their names.
-    .secrets = "*.*key*|*.*salt*|*.*license*|*.*url*|*.*header*"};
+    .is_secret = IsTextOfExtension};
 
 // A setting that only `other` has changed has its default on this server.
 ServerProperties Completed(const ReportedProperties& own, const ReportedProperties& other) {

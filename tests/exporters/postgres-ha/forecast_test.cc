@@ -784,12 +784,24 @@ TEST(PostgresForecast, PoolerOfEachCandidateIsComparedWithTheLeaders) {
 }
 
 TEST(PostgresForecast, DifferencesShowNoSecret) {
-  for (auto* name : {"archive_command", "ssl_passphrase_command", "anon.salt", "ai.api_key_2", "hook.url"}) {
+  for (auto* name : {"archive_command", "ssl_passphrase_command", "anon.salt", "basebackup_to_shell.command"}) {
     Cluster c;
     c.site().canary_interval = std::chrono::seconds(15);
     c.properties = {{"pg1", {{{name, "hunter2"}}, {}}}, {"pg2", {}}, {"pg3", {}}};
     EXPECT_THAT(c.Without("pg1").why, HasSubstr(std::string(name) + " is (hidden) on pg1"));
   }
+}
+
+TEST(PostgresForecast, ExtensionsShowOnlyNumbersAndSwitches) {
+  const auto is_shown = [](const std::string& name, const std::string& value) {
+    Cluster c;
+    c.site().canary_interval = std::chrono::seconds(15);
+    c.properties = {{"pg1", {{{name, value}}, {}}}, {"pg2", {}}, {"pg3", {}}};
+    return c.Without("pg1").why.find(" is " + value + " on pg1") != std::string::npos;
+  };
+  for (auto* value : {"on", "-1", "0.5", "200ms", "16 x 8kB"}) EXPECT_TRUE(is_shown("any.thing", value)) << value;
+  for (auto* value : {"shop", "12ab34", "1 ssh", "only"}) EXPECT_FALSE(is_shown("any.thing", value)) << value;
+  EXPECT_TRUE(is_shown("pg_hba.conf host all all", "present"));
 }
 
 TEST(PostgresForecast, SettingThatOneServerOmitsHasItsDefault) {
