@@ -137,7 +137,6 @@ ApplicationOptions ReadApplication(Fields fields, const ConnectionOptions& expor
   connection.sslrootcert = exporter.sslrootcert;
   connection.database = fields.Required("user");
   ReadConnection(fields, connection);
-  connection.named_statements = false;
   connection.session_settings = false;
   application.statement = fields.String("statement", "select 1");
   application.timeout = fields.Time("timeout", application.timeout, 100ms, 8s);

@@ -31,10 +31,12 @@ std::string LoginOptions(const ConnectionOptions& o) {
 
 }  // namespace
 
-std::vector<std::string> SetCommands() {
-  std::vector<std::string> commands;
-  for (auto& [name, value] : kSessionSettings) commands.push_back(std::string("set ") + name + " = '" + value + "'");
-  return commands;
+std::string ClaimStatement(const ConnectionOptions& options, int pid) {
+  std::string text = "select pg_catalog.set_config('application_name', 'sentinel_exporter', false)";
+  if (options.shows_server_settings)
+    for (auto& [name, value] : kSessionSettings)
+      text += std::string(", pg_catalog.set_config('") + name + "', '" + value + "', false)";
+  return text + " where pg_catalog.pg_backend_pid() = " + std::to_string(pid);
 }
 
 std::string WhyNoHost(const std::string& host) {
@@ -68,8 +70,7 @@ std::vector<std::pair<std::string, std::string>> ConnectionParameters(const Conn
       {"tcp_user_timeout", kTcpUserTimeout},
       {"gssencmode", "disable"},
       {"target_session_attrs", "any"},
-      {"client_encoding", "UTF8"},
-      {"application_name", "sentinel_exporter"}};
+      {"client_encoding", "UTF8"}};
   std::erase_if(parameters, [](auto& parameter) { return parameter.second.empty(); });
   return parameters;
 }

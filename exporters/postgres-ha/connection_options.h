@@ -12,20 +12,18 @@ struct ConnectionOptions {
   std::string user, database;  // empty: libpq's defaults (PGUSER, ...)
   Secret password;             // empty: libpq's (PGPASSWORD, ~/.pgpass)
   std::string sslmode, sslrootcert, sslcert, sslkey;  // files are read for each session
-  // Whether statements are prepared once and then called by name. Not on a way that may lead through a
-  // pooler: the next transaction may be another server session's.
-  bool named_statements = true;
   // What the login sets hides the server's value in pg_settings. With this option, the timeouts and defaults of the
-  // session are set before each request instead, and `reset_val` has the server's values.
+  // session are set after the login instead, and `reset_val` has the server's values.
   bool shows_server_settings = false;
-  // Whether the login sets anything at all. If not, the session is that of an ordinary client.
+  // Whether the exporter names, configures or prepares anything. If not, the session is that of an ordinary client.
   bool session_settings = true;
   std::string server_name = {};  // If `host` is one of its addresses: the name for TLS and for .pgpass.
   bool operator==(const ConnectionOptions&) const = default;
 };
 
-// The commands that make up for what the login leaves out with `shows_server_settings`.
-std::vector<std::string> SetCommands();
+// A statement that returns a row only if the server's session has this process ID, and then gives it the exporter's name
+// and what the login has left out with `shows_server_settings`.
+std::string ClaimStatement(const ConnectionOptions& options, int pid);
 
 // Why `host` can be no address, in words for whoever wrote it; "" when it can.
 std::string WhyNoHost(const std::string& host);

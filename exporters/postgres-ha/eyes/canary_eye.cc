@@ -19,6 +19,8 @@ constexpr Statement kTellHeartbeat = {
     "tell_heartbeat",
     "select set_config('synchronous_commit', 'off', true), pg_notify('sentinel_heartbeat', told), told"
     " from (select current_setting('sentinel.heartbeat', true) || ' ' || txid_current() as told offset 0) as own"};
+// A shared session cannot remember the transaction for a second commit, so only this exporter learns of it.
+constexpr Statement kSharedHeartbeat = {"heartbeat", "select pg_logical_emit_message(true, 'sentinel', ''), txid_current()"};
 
 // Where the disk of its data is full, a server refuses all rows, and still commits what is small. A result
 // that exceeds work_mem goes there, into a temporary file of 60 kB. Not where each such file is logged.
@@ -29,9 +31,7 @@ constexpr Statement kRoom = {
     "     || set_config('temp_tablespaces', '', true) as small offset 0) as own,"
     "   lateral generate_series(1, 3000 + 0 * length(small))) end"};
 
-// A new session gains nothing from what is prepared; and behind a pooler another one prepared it already.
 ConnectionOptions ForCanary(ConnectionOptions options) {
-  options.named_statements = false;
   options.shows_server_settings = true;
   return options;
 }
@@ -86,13 +86,15 @@ absl::Status CanaryEye::Beat(const Deadline& deadline) {
     beating_ = beat_hangs_ = false;  // a restart came in between, maybe as a standby
     return absl::OkStatus();
   }
-  auto results = session_.connection().Run({{kHeartbeat}, {kTellHeartbeat}}, deadline);
+  Connection& connection = session_.connection();
+  auto results = connection.owns_session() ? connection.Run({{kHeartbeat}, {kTellHeartbeat}}, deadline)
+                                           : connection.Run({{kSharedHeartbeat}}, deadline);
   auto status = results.ok() ? results->at(0).status() : results.status();
   const Answer answer = results.ok() ? FailedAs(status) : session_.connection().answer();
   refused_ = !status.ok() && Classify(MetBy(answer), kReached) == Result::kFail;
   std::vector<long long> transactions;
-  if (status.ok() && results->at(1).ok() && !results->at(1)->rows.empty())
-    transactions = ToIntegers(results->at(1)->rows[0].back().value_or(""));
+  if (status.ok() && results->back().ok() && !results->back()->rows.empty())
+    transactions = ToIntegers(results->back()->rows[0].back().value_or(""));
   Post(beat_, HeartbeatLook{status.ok(), Seconds(Clock::now() - beat_), answer, transactions});
   beat_hangs_ = absl::IsDeadlineExceeded(status) && session_.connection().open();
   beating_ = status.ok() || beat_hangs_;

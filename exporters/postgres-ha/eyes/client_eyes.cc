@@ -9,9 +9,8 @@ constexpr Duration kSequencesInterval = std::chrono::minutes(1);
 // A write port may lead to another server by now, so a connection without a response is not kept for long.
 constexpr Duration kGiveUpApplication = std::chrono::seconds(10);
 
-constexpr Statement kBeginReadOnly = {"begin", "begin read only"};
-constexpr Statement kRollback = {"rollback", "rollback"};
 constexpr Statement kFetchRows = {"statement", "fetch 100 from sentinel_check"};
+constexpr Statement kCloseCursor = {"statement", "close sentinel_check"};
 constexpr Statement kIsReadOnly = {
     "read_only",
     "select pg_catalog.pg_is_in_recovery() or pg_catalog.current_setting('default_transaction_read_only')::boolean"};
@@ -31,8 +30,10 @@ constexpr Statement kFullestSequence = {
     "   order by seqrelid limit 500) as readable"
     " order by 2 desc nulls last limit 1"};
 
-std::string SetTimeout(Duration timeout) {
-  return "set local statement_timeout = " + std::to_string(timeout / std::chrono::milliseconds(1));
+std::string TransactionSetup(Duration timeout) {
+  return "select pg_catalog.set_config('transaction_read_only', 'on', true),"
+         " pg_catalog.set_config('statement_timeout', '" +
+         std::to_string(timeout / std::chrono::milliseconds(1)) + "', true)";
 }
 
 CheckResult ResultOfConnection(Answer answer) {
@@ -44,12 +45,13 @@ CheckResult ResultOfConnection(Answer answer) {
 
 }  // namespace
 
-// A cursor accepts only a query, and limits the rows that the exporter receives.
+// A cursor accepts only a query, and limits the rows that the exporter receives. Without BEGIN it must be
+// declared WITH HOLD, which has no effect on one that is closed before the commit.
 ApplicationEye::ApplicationEye(std::shared_ptr<DataSetBoard> board, ApplicationOptions options)
     : board_(std::move(board)),
       options_(std::move(options)),
-      set_timeout_(SetTimeout(options_.timeout)),
-      declare_cursor_("declare sentinel_check no scroll cursor for " + options_.statement) {}
+      setup_(TransactionSetup(options_.timeout)),
+      declare_cursor_("declare sentinel_check no scroll cursor with hold for " + options_.statement) {}
 
 void ApplicationEye::RecordSequence(const Rows& rows) {
   sequence_.reset();
@@ -58,12 +60,11 @@ void ApplicationEye::RecordSequence(const Rows& rows) {
 }
 
 absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& look) {
-  // Everything is sent at once, so no transaction stays open if the exporter stalls. Each rollback is a group of its
-  // own, which also runs after an error: a pooler can then reuse the server connection.
-  const Statement set_timeout = {"timeout", set_timeout_.c_str()};
-  const std::vector<Statement> check = {
-      kBeginReadOnly, set_timeout, kIsReadOnly, {"statement", declare_cursor_.c_str()}, kFetchRows};
-  const auto answers = connection_->Run({check, {kRollback}}, deadline);
+  // A group is one implicit transaction, which the server ends by itself, also after an error. So none stays open, and
+  // a pooler accepts it in every mode.
+  const Statement setup = {"setup", setup_.c_str()};
+  const auto answers = connection_->Run(
+      {{setup, kIsReadOnly, {"statement", declare_cursor_.c_str()}, kFetchRows, kCloseCursor}}, deadline);
   if (!answers.ok()) {
     look.result = ResultOfConnection(connection_->answer());
     return answers.status();
@@ -73,15 +74,15 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
     look.result = absl::IsDeadlineExceeded(answer.status()) ? CheckResult::kTimesOut : CheckResult::kStatementFails;
     return answer.status();
   }
-  if (options_.writes && answers->at(2)->rows == std::vector<Row>{{"t"}}) {
+  if (options_.writes && answers->at(1)->rows == std::vector<Row>{{"t"}}) {
     look.result = CheckResult::kReadOnly;
     return absl::FailedPreconditionError("its transactions are read-only; if that is intended, set writes: false");
   }
   const auto is_exhausted = [&] { return sequence_ && sequence_->ratio >= 1; };
   if (options_.writes && (Clock::now() >= sequences_due_ || (is_exhausted() && !ignores_exhaustion_))) {
     sequences_due_ = Clock::now() + kSequencesInterval;
-    const auto read = connection_->Run({{kBeginReadOnly, set_timeout, kFullestSequence}, {kRollback}}, deadline);
-    if (read.ok() && read->at(2).ok()) RecordSequence(*read->at(2));
+    const auto read = connection_->Run({{setup, kFullestSequence}}, deadline);
+    if (read.ok() && read->at(1).ok()) RecordSequence(*read->at(1));
   }
   // A sequence that was exhausted from the start may be unused, and must not hide other failures.
   if (!has_worked_) ignores_exhaustion_ = is_exhausted();

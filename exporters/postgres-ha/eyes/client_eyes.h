@@ -26,7 +26,7 @@ class ApplicationEye : public Collector {
 
   const std::shared_ptr<DataSetBoard> board_;
   const ApplicationOptions options_;
-  const std::string set_timeout_, declare_cursor_;
+  const std::string setup_, declare_cursor_;
   HostPort address_;
   std::optional<Connection> connection_;  // To `address_`.
   Instant due_, sequences_due_;

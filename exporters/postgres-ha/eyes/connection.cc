@@ -3,7 +3,6 @@
 #include <libpq-fe.h>
 
 #include <cstdlib>
-#include <map>
 #include <set>
 
 #include "common/endpoint/host_port.h"
@@ -55,12 +54,8 @@ absl::Status CheckServerCertificate(const ConnectionOptions& options, const Dead
   return stream.StartTls(tls, deadline);
 }
 
-std::vector<Statement> SetStatements() {
-  static const auto* const kCommands = new std::vector<std::string>(SetCommands());
-  std::vector<Statement> statements;
-  for (auto& command : *kCommands) statements.push_back({"set", command.c_str()});
-  return statements;
-}
+// A standby refuses every query of a serializable transaction, which may be the role's default.
+constexpr Statement kReadCommitted = {"isolation", "set transaction_isolation = 'read committed'"};
 
 struct FreeResult {
   void operator()(PGresult* r) const { PQclear(r); }
@@ -86,7 +81,6 @@ std::string StateOf(const PGresult* r) {
 absl::Status StatementError(const Statement& statement, const PGresult* r) {
   const char* text = PQresultErrorField(r, PG_DIAG_MESSAGE_PRIMARY);
   std::string message = std::string(statement.name) + ": " + (text ? text : "failed");
-  if (StateOf(r) == "42P05") return absl::AlreadyExistsError(message);  // duplicate_prepared_statement
   Answer answer = StatementFailure(StateOf(r));
   return answer == Answer::kBroken ? absl::InvalidArgumentError(message) : ToStatus(answer, message);
 }
@@ -98,8 +92,8 @@ struct Connection::Libpq {
   bool ready = false;               // logged in and in pipeline mode
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
-  std::set<std::string> prepared;
-  std::map<std::string, int> prepares_sent;
+  bool owned = false;
+  std::set<std::string> prepared;   // also those whose response is still due
   bool goodbye = false, fatal = false, crash = false;
   std::string last_words;           // of the server, in a message nobody asked for
 
@@ -130,6 +124,12 @@ Connection::~Connection() = default;
 
 void Connection::Close() { Fail(absl::OkStatus()).IgnoreError(); }
 
+// PgBouncer drops a server's session if its client leaves in the middle of a request. This one begins no transaction.
+void Connection::CloseAtServer() {
+  if (open() && shares_session()) PQsendFlushRequest(pq_->conn);
+  Close();
+}
+
 void Connection::DialNext() {
   ++address_;
   Close();
@@ -137,6 +137,7 @@ void Connection::DialNext() {
 
 int Connection::fd() const { return pq_ ? PQsocket(pq_->conn) : -1; }
 bool Connection::open() const { return pq_ && pq_->ready; }
+bool Connection::owns_session() const { return pq_ && pq_->owned; }
 
 std::string Connection::Where() const {
   if (options_.host.empty()) return "postgres";
@@ -280,7 +281,6 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
     std::string message = PQerrorMessage(conn);
     if (!takes_options_ || !DeclinesOptions(message)) return Refused(message, deadline);
     takes_options_ = false;
-    options_.named_statements = false;  // They would remain on the pool's sessions.
     pq_.reset();
     return Open(deadline);
   }
@@ -327,8 +327,8 @@ absl::Status Connection::Flush(const Deadline& deadline) {
   return absl::OkStatus();
 }
 
-absl::Status Connection::Drain(const Deadline& deadline, std::size_t wanted_groups) {
-  while (pq_->syncs_due > static_cast<int>(wanted_groups)) {
+absl::Status Connection::Drain(const Deadline& deadline) {
+  while (pq_->syncs_due > 0) {
     auto ready = AwaitResult(deadline);
     if (!ready.ok()) return ready;
     Reply r(PQgetResult(pq_->conn));
@@ -339,17 +339,16 @@ absl::Status Connection::Drain(const Deadline& deadline, std::size_t wanted_grou
   return absl::OkStatus();
 }
 
-absl::Status Connection::Ask(const std::vector<std::vector<Statement>>& groups, bool named) {
+absl::Status Connection::Ask(const std::vector<std::vector<Statement>>& groups) {
   PGconn* conn = pq_->conn;
   for (auto& group : groups) {
     for (auto& [name, text, prepare] : group) {
-      if (!named || !prepare) {
+      if (!pq_->owned || !prepare) {
         if (!PQsendQueryParams(conn, text, 0, nullptr, nullptr, nullptr, nullptr, 0))
           return Lost("cannot send the query");
         continue;
       }
-      bool known = pq_->prepared.count(name) > 0;
-      if (!known) ++pq_->prepares_sent[name];
+      const bool known = !pq_->prepared.insert(name).second;
       if (!known && !PQsendPrepare(conn, name, text, 0, nullptr)) return Lost("cannot send the query");
       if (!PQsendQueryPrepared(conn, name, 0, nullptr, nullptr, nullptr, 0))
         return Lost("cannot send the query");
@@ -388,8 +387,8 @@ absl::StatusOr<absl::StatusOr<Rows>> Connection::Receive(const Statement& statem
         break;
       default:
         answer = StatementError(statement, r.get());
-        // What was prepared is gone: a pooler gave us another server session.
-        if (StateOf(r.get()) == "26000") options_.named_statements = false;
+        // Preparing it has failed, in a response that came too late to be read.
+        if (StateOf(r.get()) == "26000") pq_->prepared.erase(statement.name);
     }
   }
 }
@@ -405,28 +404,41 @@ absl::Status Connection::ReceiveSync(const Deadline& deadline) {
 
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
     const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
-  auto asked = Open(deadline);
-  const bool named = options_.named_statements;
-  if (asked.ok()) asked = Drain(deadline);  // answers to questions nobody waits for any more
-  // Behind a pooler the settings would remain on server sessions that other clients use.
-  if (asked.ok() && options_.shows_server_settings && !shares_session()) asked = Ask({SetStatements()}, false);
-  if (asked.ok()) asked = Ask(groups, named);
+  if (auto opened = Open(deadline); !opened.ok()) return opened;
+  if (pq_->owned || shares_session() || !options_.session_settings) return Exchange(groups, deadline);
+
+  // A process ID that a pooler has invented may look like a real one, so the server compares it with its own.
+  const std::string text = ClaimStatement(options_, PQbackendPID(pq_->conn));
+  std::vector<std::vector<Statement>> all = {{{"claim", text.c_str()}}};
+  if (options_.shows_server_settings) all[0].insert(all[0].begin(), kReadCommitted);
+  all.insert(all.end(), groups.begin(), groups.end());
+  auto results = Exchange(all, deadline);
+  if (!results.ok()) return results;
+  if (const auto& claimed = results->at(all[0].size() - 1); claimed.ok()) {
+    pq_->owned = !claimed->rows.empty();
+    has_invented_pid_ = !pq_->owned;
+  }
+  results->erase(results->begin(), results->begin() + std::ssize(all[0]));
+  return results;
+}
+
+absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
+    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+  std::set<std::string> known = pq_->prepared;
+  auto asked = Drain(deadline);  // answers to questions nobody waits for any more
+  if (asked.ok()) asked = Ask(groups);
   if (asked.ok()) asked = Flush(deadline);
-  if (asked.ok()) asked = Drain(deadline, groups.size());
   if (!asked.ok()) return asked;
 
   std::vector<absl::StatusOr<Rows>> results;
   for (auto& group : groups) {
     for (auto& statement : group) {
       absl::Status prepared;
-      if (named && statement.prepare && !pq_->prepared.count(statement.name)) {
+      if (pq_->owned && statement.prepare && known.insert(statement.name).second) {
         auto answer = Receive(statement, deadline);
         if (!answer.ok()) return answer.status();
         prepared = answer->status();
-        // It exists already when an earlier answer came too late to be read.
-        if (prepared.ok() || absl::IsAlreadyExists(prepared)) pq_->prepared.insert(statement.name);
-        // If this session never prepared it, a pooler has handed over the server session of another client.
-        if (absl::IsAlreadyExists(prepared) && pq_->prepares_sent[statement.name] == 1) options_.named_statements = false;
+        if (!prepared.ok()) pq_->prepared.erase(statement.name);
       }
       auto answer = Receive(statement, deadline);
       if (!answer.ok()) return answer.status();
@@ -435,7 +447,6 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
     auto end = ReceiveSync(deadline);
     if (!end.ok()) return end;
   }
-  if (named && !options_.named_statements) return Run(groups, deadline);
   pending_since_ = Instant::max();
   answer_ = Answer::kAnswered;
   return results;

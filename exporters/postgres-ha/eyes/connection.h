@@ -22,7 +22,7 @@ struct Rows {
   std::vector<std::string> columns = {};  // Only of RunSimple().
 };
 
-// A statement is prepared once on each connection, by its name, unless the options say otherwise.
+// A statement is prepared once, by its name, in a session that the exporter owns.
 struct Statement {
   const char* name;
   const char* text;
@@ -37,6 +37,9 @@ struct Statement {
 // it thaws. A way that lost the server's host is noticed by TCP (5 s) and tried again at every call.
 // A server that turned us away is left alone for 30 s (a full one for 2 s), or until the files have
 // another password or certificate.
+//
+// A pooler hands the server's session to other clients, so a session gets no name, setting or prepared statement until
+// the server has confirmed that it is the exporter's own.
 class Connection {
  public:
   explicit Connection(ConnectionOptions options,
@@ -61,6 +64,8 @@ class Connection {
 
   // Ends the session; the next call opens a new one.
   void Close();
+  // Also makes a PgBouncer on the way end its session at the server, which it would keep for the next client.
+  void CloseAtServer();
   // Reads what the server said unasked. An error when the session is over.
   absl::Status Listen();
   // What NOTIFY told since the last call, to a session that ran LISTEN.
@@ -82,6 +87,8 @@ class Connection {
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
   // Whether other clients may get the server's session next. A pooler may also ignore the options of the login.
   bool shares_session() const { return pooled() || has_invented_pid_; }
+  // Whether the server has confirmed the opposite. Only then may a statement leave state in the session.
+  bool owns_session() const;
   Instant asks_again() const { return not_before_; }  // a server that turned us away
 
  private:
@@ -91,8 +98,10 @@ class Connection {
   absl::Status Start(const std::string& password, const Deadline& deadline);
   absl::Status Refused(const std::string& message, const Deadline& deadline);
   absl::Status Proceed(const Deadline& deadline);
-  absl::Status Drain(const Deadline& deadline, std::size_t wanted_groups = 0);  // All but the last ones.
-  absl::Status Ask(const std::vector<std::vector<Statement>>& groups, bool named);
+  absl::Status Drain(const Deadline& deadline);
+  absl::Status Ask(const std::vector<std::vector<Statement>>& groups);
+  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Exchange(const std::vector<std::vector<Statement>>& groups,
+                                                             const Deadline& deadline);
   absl::Status Flush(const Deadline& deadline);
   absl::Status AwaitResult(const Deadline& deadline);
   absl::StatusOr<absl::StatusOr<Rows>> Receive(const Statement& statement, const Deadline& deadline);

@@ -80,7 +80,7 @@ Next PostgresEye::Look(const Deadline& due) {
   SqlLook look;
   // Standbys refuse to listen.
   const int session = session_.connection().open() ? session_.connection().sessions() : 0;
-  const bool listen = !standby_ && session != 0 && session != listening_;
+  const bool listen = !standby_ && session_.connection().owns_session() && session != listening_;
   if (listen) listening_ = session;
   const bool waits = !standby_ && session != 0 && begin - waits_asked_ >= kWaitsInterval;
   std::vector<std::vector<Statement>> more;

@@ -13,12 +13,6 @@ constexpr Duration kGiveUpPending = 2s;
 // would keep it, but it would tell nothing about the route.
 constexpr Duration kKeepWrong = 10s;
 
-// A pooler may be on the way.
-ConnectionOptions Unnamed(ConnectionOptions connection) {
-  connection.named_statements = false;
-  return connection;
-}
-
 }  // namespace
 
 RouteEye::RouteEye(std::shared_ptr<EyeBoard<Evidence>> board, const std::string& site, RouteKind kind,
@@ -30,7 +24,7 @@ RouteEye::RouteEye(std::shared_ptr<EyeBoard<Evidence>> board, const std::string&
       site_{site, ""},
       eye_(RouteEyeName(site, kind, fresh)),
       interval_(fresh ? interval : kKeptInterval),
-      session_(Unnamed(std::move(connection)), kGiveUpPending) {}
+      session_(std::move(connection), kGiveUpPending) {}
 
 Duration RouteEye::Pause(bool fast) const {
   if (!fresh_) return interval_;
@@ -86,7 +80,7 @@ BackendEye::BackendEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string na
       name_(std::move(name)),
       interval_(interval),
       as_application_(as_application),
-      session_(Unnamed(std::move(connection))) {}
+      session_(std::move(connection)) {}
 
 absl::Status BackendEye::LogIn(const Deadline& deadline, SqlLook& landed) {
   // A pooler needs a server for this, and a standby runs it whatever the role's default isolation is.

@@ -42,11 +42,8 @@ ConnectionOptions ShowingServerSettings(ConnectionOptions options) {
   return options;
 }
 
-// It occurs several times in one request, which a prepared statement may not.
 constexpr Statement kTransactionTimeouts = {
-    .name = "probe_timeouts",
-    .text = "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)",
-    .prepare = false};
+    "probe_timeouts", "select set_config('statement_timeout', '2s', true), set_config('lock_timeout', '200ms', true)"};
 
 // Runs groups of one statement each. Behind a pooler the session has no timeouts, so each transaction sets its own.
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunWithTimeouts(Connection& connection,
@@ -207,9 +204,14 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
   if (status.ok()) {
     const Instant begin = Clock::now();
     status = tables_.SetDatabases(*answers->at(0), begin);
+    ConnectionOptions login = options_;
+    if (connection_.shares_session()) {
+      connection_.Close();             // The pool may have no second session.
+      login.session_settings = false;  // PgBouncer would log a refused connection for each database.
+    }
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
       if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;
-      tables_.Record(*due, ReadTables(options_, *due, deadline), begin);
+      tables_.Record(*due, ReadTables(login, *due, deadline), begin);
     }
   }
   status.Update(tables_.AddTo(out, Clock::now()));
@@ -251,7 +253,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
   out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0));
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
-  if (!polls_succeed || connection_.pooled()) connection_.Close();
+  if (!polls_succeed || connection_.shares_session()) connection_.Close();
 
   out.Add(kProbeError, !status.ok());
   out.Add(kProbeRequests, ++requests_);

@@ -122,13 +122,11 @@ TableStatistics::Results ReadTables(ConnectionOptions server, const TableStatist
     groups.push_back({kTablesSetup, {TableQueries()[i].columns.name, texts[i].c_str()}});
 
   server.database = reading.database;
-  server.named_statements = false;
   Connection connection(std::move(server));
   const Deadline limit = deadline.AtMost(kLongestTablesSession);
   auto answers = connection.Run(groups, limit);
   if (!answers.ok()) return answers;
-  // PgBouncer would keep its own session in that database, unless the client leaves within a transaction.
-  if (connection.shares_session()) connection.Run({{{"begin", "begin read only"}}}, limit).IgnoreError();
+  connection.CloseAtServer();
   std::vector<absl::StatusOr<Rows>> results;
   for (std::size_t i = 1; i < answers->size(); i += 2) results.push_back(std::move(answers->at(i)));
   return results;
