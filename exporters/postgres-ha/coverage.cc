@@ -62,11 +62,15 @@ void AddMissingRights(const ClusterSnapshot& cluster, std::vector<CoverageGap>& 
   const MemberSnapshot* leader = cluster.leader();
   if (leader == nullptr) return;
   const std::string& user = cluster.site(leader->id.site).connection.user;
-  const std::string to_role = " TO " + (user.empty() ? "EXPORTER_ROLE" : SqlIdentifier(user)) + ";";
+  const std::string role = user.empty() ? "EXPORTER_ROLE" : SqlIdentifier(user);
+  const std::string to_role = " TO " + role + ";";
   const std::string where = " Run as a superuser on " + leader->label + ", in the exporter's database:";
   if (const ServerHealth* health = leader->health.At(cluster.now.at); health != nullptr && health->lacks_pg_monitor)
     gaps.push_back({.why = "The sessions and the replication of " + cluster.options.name + " are hidden." + where,
                     .commands = {"GRANT pg_monitor" + to_role}});
+  if (std::ranges::any_of(cluster.members, [](auto& member) { return member.canary.disk_untested; }))
+    gaps.push_back({.why = "A full disk is not noticed in " + cluster.options.name + "." + where,
+                    .commands = {"ALTER ROLE " + role + " SET temp_file_limit = '64MB';"}});
   if (cluster.members.size() > 1 && leader->canary.properties && !leader->canary.properties->has_access_rules)
     gaps.push_back({.why = "Forecasts cannot compare the pg_hba.conf files of " + cluster.options.name + "." + where,
                     .commands = {"GRANT SELECT ON pg_hba_file_rules" + to_role,

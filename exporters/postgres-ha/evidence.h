@@ -117,6 +117,7 @@ struct CanaryLook {
   bool waits_for_pool = false;  // see SqlLook
   std::string error = {};
   std::shared_ptr<const ReportedProperties> properties = nullptr;
+  bool disk_untested = false;  // temp_file_limit forbids that file.
 };
 
 // A commit on a member that takes writes.

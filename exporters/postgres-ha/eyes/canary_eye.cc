@@ -23,10 +23,11 @@ constexpr Statement kTellHeartbeat = {
 constexpr Statement kSharedHeartbeat = {"heartbeat", "select pg_logical_emit_message(true, 'sentinel', ''), txid_current()"};
 
 // Where the disk of its data is full, a server refuses all rows, and still commits what is small. A result
-// that exceeds work_mem goes there, into a temporary file of 60 kB. Not where each such file is logged.
+// that exceeds work_mem goes there, into a temporary file of 60 kB. It returns NULL where the role's
+// temp_file_limit would make that an error.
 constexpr Statement kRoom = {
     "room",
-    "select case when pg_size_bytes(current_setting('log_temp_files')) not between 0 and 1048576 then"
+    "select case when pg_size_bytes(current_setting('temp_file_limit')) not between 0 and 65535 then"
     " (select count(*) from (select set_config('work_mem', '64kB', true)"
     "     || set_config('temp_tablespaces', '', true) as small offset 0) as own,"
     "   lateral generate_series(1, 3000 + 0 * length(small))) end"};
@@ -70,7 +71,9 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const auto properties = describes && answers.ok() ? ReadProperties(std::span(*answers).subspan(1)) : nullptr;
   const absl::Status room = answers.ok() ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
-  Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error, properties});
+  const bool disk_untested = answers.ok() && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
+  Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error, properties,
+                          disk_untested});
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
   refused_ = disk_full || Classify(MetBy(look.answer), kReached) == Result::kFail;

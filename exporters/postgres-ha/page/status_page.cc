@@ -98,6 +98,9 @@ ReportTable ComponentTable(const ClusterSnapshot& cluster) {
   const bool has_pooler = std::ranges::any_of(cluster.routes.sessions, &RoutePolls::pooled);
   if (has_pooler && cluster.clients.poolers.empty())
     table.note = "A port leads through PgBouncer, whose pools are not monitored. Set the key pgbouncer.";
+  if (std::ranges::any_of(cluster.members, [](auto& member) { return member.canary.disk_untested; }))
+    table.note += std::string(table.note.empty() ? "" : " ") +
+                  "A full disk is not noticed, because the exporter's temp_file_limit is below 64 kB.";
   return table;
 }
 

@@ -129,6 +129,7 @@ CanaryStatus CanaryFacts::StatusOf(const MemberId& member, const SiteOptions& in
     const Result proven = seen.Contradicted() ? Result::kVoid : Classify(MetBy(canary->answer), kKept);
     if (proven != Result::kVoid) status.up = proven == Result::kOk;
     status.session_seconds = canary->seconds;
+    status.disk_untested = canary->disk_untested;
   }
   if (auto* read = seen.properties.Last(); read && now - seen.properties.end() < HoldsFor(intervals.canary_interval) + kResultHolds) {
     status.properties = *read;

@@ -43,7 +43,7 @@ struct CanaryStatus {
   std::optional<double> session_seconds;
   // Set if the last new session failed, whether or not that proves anything about other clients.
   std::optional<CanaryLook> failure;
-  bool disk_full = false;
+  bool disk_full = false, disk_untested = false;
   std::optional<double> heartbeat_failures, commit_seconds;
   std::optional<Instant> committed;
   std::shared_ptr<const ReportedProperties> properties;  // Null unless they were read recently, at `described`.

@@ -30,7 +30,7 @@ version=$("$bin/postgres" -V | sed 's/[^0-9]*\([0-9]*\).*/\1/')
 [[ $3 != standby ]] || "${as[@]}" touch "$1/data/own/standby.signal"
 exec "${as[@]}" "$bin/postgres" -D "$1/data/own" -p "$2" -c listen_addresses=127.0.0.1 \
   -c unix_socket_directories= -c fsync=off -c shared_buffers=8MB -c max_wal_size=2MB -c min_wal_size=2MB \
-  -c restore_command=false)sh";
+  -c restore_command=false -c log_temp_files=0)sh";
 
 class OwnServer {
  public:
