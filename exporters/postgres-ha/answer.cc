@@ -181,6 +181,10 @@ Answer ConnectFailure(const std::string& message) {
   return message.empty() || IsLost(message) ? Answer::kUnreachable : Answer::kDenied;
 }
 
+bool IsStartingUp(const std::string& message) {
+  return Says(message, {"starting up", "recovery mode", "accepting connections"});
+}
+
 bool DeclinesOptions(const std::string& message) {
   return Says(message, {"unsupported startup parameter"});
 }

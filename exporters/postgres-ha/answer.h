@@ -51,6 +51,9 @@ std::string SqlState(const std::string& message);
 // for a server that is not there. Whatever else libpq says is about our own settings.
 Answer ConnectFailure(const std::string& message);
 
+// Whether a server that answered kStarting says that it is on its way up. Only English messages tell.
+bool IsStartingUp(const std::string& message);
+
 // Whether a pooler on the way (PgBouncer) declines what we set for a session as it begins.
 bool DeclinesOptions(const std::string& message);
 

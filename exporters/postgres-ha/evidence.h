@@ -76,6 +76,8 @@ struct SqlLook {
   std::optional<ServerHealth> health = {};  // asked at a scrape
   // For a member that was found behind a name: the address that was dialled, and what the server calls itself.
   std::string address = {}, own_name = {};
+  bool yields_to_pool = false;  // The session is renewed after this poll, so a new one may get its place in the pool.
+  Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
 };

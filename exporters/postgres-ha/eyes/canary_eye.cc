@@ -56,6 +56,16 @@ Duration CanaryEye::Interval() const {
   return refused_ || begun_ < watchful_until_ ? std::min(interval_, kRefusedInterval) : interval_;
 }
 
+void CanaryEye::NoteShutdown(const SqlLook& login) {
+  if (login.answer == Answer::kAnswered) last_login_ = begun_;
+  if (login.answer != Answer::kStarting || IsStartingUp(login.error)) return;
+  const double server = board_->With([&](const DataSet& d) {
+    const auto member = d.members().all().find(member_);
+    return member == d.members().all().end() ? 0 : member->second.server.start_unix_seconds;
+  });
+  AnnounceShutdown(server, last_login_);
+}
+
 absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   if (!pending_) {
     session_.connection().Close();
@@ -74,11 +84,15 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const bool disk_untested = answers.ok() && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
   Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error, properties,
                           disk_untested});
+  NoteShutdown(look);
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
   refused_ = disk_full || Classify(MetBy(look.answer), kReached) == Result::kFail;
   if (look.answer == Answer::kFull || look.answer == Answer::kFailing) watchful_until_ = begun_ + 1min;
-  beating_ = heartbeat_interval_ > 0s && look.Writable();
+  // In a pool of one, a session that is kept for the heartbeat would lock out the polls.
+  const bool may_keep = !session_.connection().shares_session() ||
+                        board_->With([&](const DataSet& d) { return d.HasRoomForCanary(member_); });
+  beating_ = heartbeat_interval_ > 0s && look.Writable() && may_keep;
   if (!pending_ && !beating_) session_.connection().Close();
   return disk_full ? room : answers.status();
 }

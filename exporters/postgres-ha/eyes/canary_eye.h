@@ -29,6 +29,7 @@ class CanaryEye : public Collector {
  private:
   absl::Status OpenNew(const Deadline& deadline);
   absl::Status Beat(const Deadline& deadline);
+  void NoteShutdown(const SqlLook& login);
   void Post(Instant begin, decltype(Evidence::seen) seen);
   Duration Interval() const;
   Next Sleep(absl::Status status) const;
@@ -43,6 +44,7 @@ class CanaryEye : public Collector {
   bool refused_ = false;  // the last session or commit, as everybody's is
   Instant watchful_until_ = Instant();  // Refusals may come between successes.
   Instant begun_ = Instant(), beat_ = Instant();
+  Instant last_login_ = Instant::min();
 };
 
 // What a server reports about itself, for the comparison of the leader with its successors. Each statement is a group

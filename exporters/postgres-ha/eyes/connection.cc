@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kBackOffFull = 2s;      // each attempt costs a full server a process
+constexpr Duration kLongestPooledSession = 10s;
 constexpr int kHighestPid = 1 << 22;       // on Linux
 
 // How long to leave a server alone that answered a login so.
@@ -93,6 +94,7 @@ struct Connection::Libpq {
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false;
+  Instant ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
   bool goodbye = false, fatal = false, crash = false;
   std::string last_words;           // of the server, in a message nobody asked for
@@ -128,6 +130,10 @@ void Connection::Close() { Fail(absl::OkStatus()).IgnoreError(); }
 void Connection::CloseAtServer() {
   if (open() && shares_session()) PQsendFlushRequest(pq_->conn);
   Close();
+}
+
+bool Connection::HoldsUpPooler() const {
+  return open() && shares_session() && Clock::now() - pq_->ready_at >= kLongestPooledSession;
 }
 
 void Connection::DialNext() {
@@ -291,6 +297,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   if (PQsslInUse(conn)) trusted_with_ = FileStamp(TrustedCaFile(options_));
   has_invented_pid_ = has_invented_pid_ || PQbackendPID(conn) <= 0 || PQbackendPID(conn) > kHighestPid;
   pq_->ready = true;
+  pq_->ready_at = Clock::now();
   ++sessions_;
   goodbye_ = crashed_ = false;
   not_before_ = Instant();  // with another password it was let in before the pause was over

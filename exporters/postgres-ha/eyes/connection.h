@@ -66,6 +66,9 @@ class Connection {
   void Close();
   // Also makes a PgBouncer on the way end its session at the server, which it would keep for the next client.
   void CloseAtServer();
+  // Whether the session has been open for as long as one through a pooler may be. PgBouncer's PAUSE waits for it in
+  // session mode, and its graceful shutdown in every mode.
+  bool HoldsUpPooler() const;
   // Reads what the server said unasked. An error when the session is over.
   absl::Status Listen();
   // What NOTIFY told since the last call, to a session that ran LISTEN.

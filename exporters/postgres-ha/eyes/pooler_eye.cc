@@ -101,6 +101,7 @@ Next PoolerEye::Look(const Deadline& deadline) {
     look.error = ServerWords(std::string(pools.status().message()));
     settings_ = nullptr;  // It may start again with others.
   }
+  if (connection_.HoldsUpPooler()) connection_.Close();
   look.settings = settings_;
   board_->Post({{"pgbouncer " + address_, begin, Clock::now()}, {}, std::move(look)});
   return {.status = pools.status(), .at = begin + kPoolerInterval, .asks_again = connection_.asks_again()};

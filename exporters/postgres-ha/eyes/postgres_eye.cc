@@ -114,7 +114,8 @@ Next PostgresEye::Look(const Deadline& due) {
   look.address = address_;
   look.own_name = own_name_;
   look.heartbeats = HeartbeatsTold(session_.connection());
-  board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
+  board_->Post({{eye_, begin, Clock::now()}, member_, look});
+  session_.GiveWay(look, deadline);
   RenewSharedSession(begin);
   distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
 

@@ -66,6 +66,7 @@ Next RouteEye::Look(const Deadline& deadline) {
   Note(look.landed);
   if (fresh_ && right_in_a_row_ == 0) InvalidateAddress(session_.connection().host());  // the name may follow the leader
   LetGo(look.landed);
+  if (!fresh_) session_.GiveWay(look.landed, deadline);
   fast = board_->pace() == Pace::kFast;
   Connection& connection = session_.connection();
   int fd = !fresh_ && connection.open() ? connection.fd() : -1;

@@ -91,13 +91,14 @@ Session::Session(ConnectionOptions options, Duration give_up_pending)
     : connection_(std::move(options), give_up_pending) {}
 
 void Session::Identify(const Row& row) {
+  if (ToNumber(row[1]) != start_unix_seconds_) clock_.Forget();
   system_identifier_ = row[0].value_or("");
   start_unix_seconds_ = ToNumber(row[1]).value_or(0);
   version_ = ToInt(row[2]).value_or(0);
   limits_ = ToIntegers(row[3].value_or(""));
   client_address_ = row[4].value_or("");
   identified_ = connection_.sessions();
-  clock_.Forget();
+  identified_at_ = asked_at_;
 }
 
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::Ask(
@@ -158,6 +159,7 @@ absl::Status ReadWatch(const Row& row, SqlLook& look) {
 
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::SeeAnd(
     const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look) {
+  asked_at_ = Clock::now();
   auto answers = Ask(more, deadline, look);
   look.answer = connection_.answer();
   if (!answers.ok() && look.answer == Answer::kAnswered) {
@@ -178,9 +180,24 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::SeeAnd(
   look.error = ServerWords(std::string(answers.status().message()));
   look.pooled = connection_.pooled();
   look.pooler_lacks_server = look.pooled && PoolerLacksServer(std::string(answers.status().message()));
-  look.goodbye = connection_.goodbye();
+  if (connection_.open()) left_for_.reset();
+  if (left_for_) look.last_login = left_for_->last_login;
+  look.goodbye = connection_.goodbye() || left_for_;
+  look.yields_to_pool = answers.ok() && connection_.HoldsUpPooler();
   look.crashed = connection_.crashed();
   return answers;
+}
+
+void Session::GiveWay(const SqlLook& look, const Deadline& deadline) {
+  // A server that has crashed refuses logins in the same way, but answers no session afterwards.
+  const auto shutdown = ShutdownSince(start_unix_seconds_, identified_at_);
+  if (shutdown && look.answer == Answer::kAnswered && asked_at_ > shutdown->announced) {
+    left_for_ = shutdown;
+    connection_.Close();
+  } else if (look.yields_to_pool) {
+    connection_.Close();
+    connection_.Open(deadline).IgnoreError();  // The next poll goes on with it, and has all its time left.
+  }
 }
 
 absl::Status Session::See(const Deadline& deadline, SqlLook& look) {

@@ -6,6 +6,7 @@
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/clock_offset.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/shutdowns.h"
 
 // Reads the answer to the statement that watches. DataLoss when it does not say whether the server leads.
 absl::Status ReadWatch(const Row& row, SqlLook& look);
@@ -26,6 +27,8 @@ class Session {
   // The same, and asks `more` in the same round trip; their answers, one per statement.
   absl::StatusOr<std::vector<absl::StatusOr<Rows>>> SeeAnd(
       const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
+  void GiveWay(const SqlLook& look, const Deadline& deadline);
   Instant asks_again() const { return std::max(connection_.asks_again(), not_before_); }  // who refused us
   Connection& connection() { return connection_; }
   const Connection& connection() const { return connection_; }
@@ -34,7 +37,7 @@ class Session {
   absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Ask(
       const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
   void Identify(const Row& row);
-  bool WaitsForPool() const { return connection_.open() && connection_.pooled() && identified_ != connection_.sessions(); }
+  bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }
 
   Connection connection_;
   Instant not_before_ = Instant();  // a statement was refused: none before
@@ -46,4 +49,6 @@ class Session {
   int version_ = 0;
   std::vector<long long> limits_;
   ClockOffset clock_;
+  Instant identified_at_, asked_at_;
+  std::optional<SmartShutdown> left_for_;  // Set until a server answers again.
 };

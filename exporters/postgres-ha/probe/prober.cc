@@ -6,6 +6,7 @@
 
 #include "common/endpoint/host_port.h"
 #include "exporters/postgres-ha/eyes/connection.h"
+#include "exporters/postgres-ha/eyes/shutdowns.h"
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/probe/database_sizes.h"
 #include "exporters/postgres-ha/probe/standard_series.h"
@@ -97,7 +98,8 @@ class PostgresProber : public Prober {
   const std::string address_;
   const ConnectionOptions options_;
   TableStatistics tables_;
-  Connection connection_;
+  std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
+  ParkedConnection parked_;
   bool has_monitor_ = true;        // Whether the role had pg_monitor at the last request.
   double start_unix_seconds_ = 0;  // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
@@ -109,11 +111,8 @@ PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId mem
     : board_(std::move(board)),
       member_(std::move(member)),
       address_(ToText(HostPort{options.host, options.port})),
-      options_(options),
-      tables_(std::move(table_databases)),
-      connection_(ShowingServerSettings(std::move(options))) {
-  connection_.WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
-}
+      options_(std::move(options)),
+      tables_(std::move(table_databases)) {}
 
 PostgresProber::Polled PostgresProber::ReadPolls() const {
   return board_->With([&](const DataSet& data_set) -> Polled {
@@ -133,8 +132,8 @@ PostgresProber::Polled PostgresProber::ReadPolls() const {
 }
 
 absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const Deadline& deadline) {
-  if (!connection_.Listen().ok()) {
-    if (auto opened = connection_.Open(deadline); !opened.ok()) return opened;
+  if (!connection_->Listen().ok()) {
+    if (auto opened = connection_->Open(deadline); !opened.ok()) return opened;
   }
   std::vector<const StatisticsQuery*> queries = StatisticsQueries(version);
   // A query that is certain to be denied would only fill the server's log.
@@ -145,10 +144,10 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   groups.push_back({DatabaseSizes::kList});
   groups.push_back({kProbeContext});
   // Behind a pooler the settings would remain on server sessions that other clients use.
-  const bool sets_up = !connection_.shares_session();
+  const bool sets_up = !connection_->shares_session();
   if (sets_up) groups.insert(groups.begin(), {kProbeSetup});
 
-  auto answers = RunWithTimeouts(connection_, groups, deadline);
+  auto answers = RunWithTimeouts(*connection_, groups, deadline);
   if (!answers.ok()) return answers.status();
   auto answer = answers->begin() + (sets_up ? 1 : 0);
   Results results;
@@ -173,9 +172,9 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::QueryPolledServer(const 
   const auto is_other_server = [&] {
     return results.ok() && polled.start_unix_seconds != 0 && results->start_unix_seconds != polled.start_unix_seconds;
   };
-  const auto is_dead_address = [&] { return !results.ok() && !connection_.open() && connection_.addresses() > 1; };
-  for (std::size_t tries = 0; tries < connection_.addresses() && (is_other_server() || is_dead_address()); ++tries) {
-    if (results.ok()) connection_.DialNext();  // A failed login moves on to the next address by itself.
+  const auto is_dead_address = [&] { return !results.ok() && !connection_->open() && connection_->addresses() > 1; };
+  for (std::size_t tries = 0; tries < connection_->addresses() && (is_other_server() || is_dead_address()); ++tries) {
+    if (results.ok()) connection_->DialNext();  // A failed login moves on to the next address by itself.
     results = Query(polled.version, deadline);
   }
   const bool wrong_queries = results.ok() && StatisticsQueries(results->version) != StatisticsQueries(polled.version);
@@ -190,7 +189,7 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
     std::vector<std::vector<Statement>> groups;
     groups.reserve(due.size());
     for (auto& query : due) groups.push_back({{.name = "size", .text = query.text.c_str(), .prepare = false}});
-    const auto answers = RunWithTimeouts(connection_, groups, deadline);
+    const auto answers = RunWithTimeouts(*connection_, groups, deadline);
     status = answers.status();
     for (std::size_t i = 0; answers.ok() && i < due.size(); ++i) sizes_.Record(due[i], answers->at(i), Clock::now());
   }
@@ -199,14 +198,14 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
 }
 
 absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out) {
-  const auto answers = RunWithTimeouts(connection_, {{TableStatistics::kList}}, deadline);
+  const auto answers = RunWithTimeouts(*connection_, {{TableStatistics::kList}}, deadline);
   absl::Status status = answers.ok() ? answers->at(0).status() : answers.status();
   if (status.ok()) {
     const Instant begin = Clock::now();
     status = tables_.SetDatabases(*answers->at(0), begin);
     ConnectionOptions login = options_;
-    if (connection_.shares_session()) {
-      connection_.Close();             // The pool may have no second session.
+    if (connection_->shares_session()) {
+      connection_->Close();             // The pool may have no second session.
       login.session_settings = false;  // PgBouncer would log a refused connection for each database.
     }
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
@@ -244,6 +243,11 @@ absl::Status PostgresProber::AddResults(const Results& results, const Deadline& 
 
 absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Instant begin = Clock::now();
+  connection_ = parked_.Take();
+  if (!connection_) {
+    connection_ = std::make_unique<Connection>(ShowingServerSettings(options_));
+    connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
+  }
   const Polled polled = ReadPolls();
   const Deadline limit = deadline.AtMost(polled.is_member ? kLongestProbe : kSilenceUntilDown);
   const auto results = polled.status.ok() ? QueryPolledServer(polled, limit) : polled.status;
@@ -253,7 +257,8 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
   out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0));
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
-  if (!polls_succeed || connection_.shares_session()) connection_.Close();
+  if (!polls_succeed || connection_->shares_session()) connection_->Close();
+  parked_.Park(std::move(connection_), polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
   out.Add(kProbeError, !status.ok());
   out.Add(kProbeRequests, ++requests_);

@@ -90,12 +90,13 @@ std::optional<WriteTrouble> CanaryFacts::TroubleOf(const MemberId& member, Insta
   return WriteTrouble{seen.sessions, CauseOfFailedSession(seen.canary.Last()->answer)};
 }
 
-void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant begin, Instant end) {
+void CanaryFacts::Step(const MemberId& member, const CanaryLook& met, Instant begin, Instant end, bool beside_poll) {
   Checks& seen = seen_[member];
   CanaryLook look = met;
   // A pooler gives each user some sessions only, and the one that we keep may be all. If there was room for this one
   // before, nobody gets in.
-  if (look.waits_for_pool && !seen.sessions.last_ok) look.answer = Answer::kLimited;
+  seen.has_room |= look.answer == Answer::kAnswered && beside_poll;
+  if (look.waits_for_pool && !seen.has_room) look.answer = Answer::kLimited;
   if (look.properties) seen.properties.See(look.properties, end, {});
   seen.attempt.See(look, end, kResultHolds);
   // A new session that did not get there, while the open one goes on, says something about names or filters here. But

@@ -53,7 +53,9 @@ struct CanaryStatus {
 // What the canaries and heartbeats of a data set met.
 class CanaryFacts {
  public:
-  void Step(const MemberId& member, const CanaryLook& look, Instant begin, Instant end);
+  // `beside_poll`: the session of the polls held its place in a pool meanwhile.
+  void Step(const MemberId& member, const CanaryLook& look, Instant begin, Instant end, bool beside_poll = true);
+  bool HasRoom(const MemberId& member) const { return seen_.contains(member) && seen_.at(member).has_room; }
   void Step(const MemberId& member, const HeartbeatLook& look, Instant begin, Instant end);
   // Somebody else's new session to the member's server, by another name of it or through a port: `way` worked, or not.
   void HearOfSession(const MemberId& member, const std::string& way, Answer answer, Instant begin);
@@ -75,6 +77,7 @@ class CanaryFacts {
     std::optional<Instant> committed;
     std::map<std::string, std::pair<bool, Instant>> others;  // by way: whether the last new session worked, and when
     double heartbeats_failed = 0;
+    bool has_room = false;  // for a new session beside the one that is kept
     bool Contradicted() const;  // new sessions of others work since ours fail
   };
   std::map<MemberId, Checks> seen_;

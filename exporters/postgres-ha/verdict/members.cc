@@ -35,6 +35,7 @@ bool ReachedHost(const SqlLook& look) {
 Attempt AttemptBy(Result result, const SqlLook& look, const Look& times) {
   Attempt attempt{result, std::min(times.begin, look.name_asked), times.end + look.others_wait};
   if (look.others_wait > Duration::zero()) attempt.likely = times.end;
+  attempt.last_ok = look.last_login;
   return attempt;
 }
 

@@ -129,7 +129,7 @@ std::set<std::string> Routes::Candidates(RouteKind kind, const std::string& lead
 RouteLook Routes::Judge(const std::string& site, RouteLook look, Instant at) {
   auto fresh = watched_.find({site, look.route, true}), kept = watched_.find({site, look.route, false});
   if (!look.fresh || fresh == watched_.end() || kept == watched_.end()) return look;
-  const bool beside = kept->second.state == RouteState::kOk && at - kept->second.end < 1s;
+  const bool beside = kept->second.state == RouteState::kOk && at - kept->second.end < 1s && !kept->second.yields_to_pool;
   fresh->second.has_room |= look.landed.answer == Answer::kAnswered && beside;
   if (look.landed.waits_for_pool && !fresh->second.has_room) look.landed.answer = Answer::kLimited;
   return look;
@@ -158,6 +158,7 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   if (look.landed.pooler_lacks_server) w.pooler_error = look.landed.error;
   if (look.landed.answer == Answer::kAnswered) w.pooler_error.reset();
   w.client_address = look.landed.client_address;
+  w.yields_to_pool = look.landed.yields_to_pool;
   w.pooled = look.landed.pooled;
   w.error = look.landed.error;
   if (look.fresh && landed_on.kind != Landing::Kind::kUnknown)

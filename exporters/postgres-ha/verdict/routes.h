@@ -34,6 +34,7 @@ struct RoutePolls {
   std::map<RouteState, double> state_seconds;
   std::map<std::string, double> sessions; // by the label of the member that they reached
   double other_sessions = 0;              // that reached no member
+  bool yields_to_pool = false;            // see SqlLook
   bool has_room = false;                  // for a new session beside the one that is kept
   std::optional<Instant> timing_out_since;
 };

@@ -80,7 +80,8 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* route = std::get_if<RouteLook>(&e.seen)) Observe(e, *route, now);
   if (auto* anchor = std::get_if<AnchorLook>(&e.seen)) availability_.ObserveAnchor(e, anchor->reached);
   if (auto* canary = std::get_if<CanaryLook>(&e.seen)) {
-    canaries.Step(e.member, *canary, e.begin, e.end);
+    const bool beside_poll = AnswersSql(e.member, e.end) && !members_.all().at(e.member).sql->yields_to_pool;
+    canaries.Step(e.member, *canary, e.begin, e.end, beside_poll);
     clients_.ObserveLogin(e.member, canary->answer, canary->error, e.end);
     for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, canary->answer, e.begin);
   }

@@ -51,6 +51,7 @@ class DataSet final : public ServiceVerdict {
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
   bool AnswersSql(const MemberId& id, Instant now) const;
+  bool HasRoomForCanary(const MemberId& id) const { return write_checks_.canaries.HasRoom(id); }
   // Whether new sessions fail by another name of the member's server: then this one is to try, too.
   bool IsSecondOpinionWanted(const MemberId& id, Instant now) const;
   // Whether the member's address may have moved while its session stayed open: Patroni does not list the member, and

@@ -91,6 +91,19 @@ TEST(Routes, APausedPoolerIsAnOutageAndOneSessionForEachUserIsNone) {
   }
 }
 
+TEST(Routes, NewSessionThatTookThePlaceOfTheKeptOneProvesNoRoom) {
+  Watch watch;
+  SqlLook yields = Primary(1), waits = Failed(Answer::kTimeout);
+  yields.yields_to_pool = waits.waits_for_pool = true;
+  watch.See(0, 0.001, kRw, false, yields);
+  watch.See(0, 0.02, kRw, true, Primary(1));
+  for (double t = 1; t < 10; ++t) {
+    watch.See(t, 0.001, kRw, false, Primary(1));
+    watch.See(t, 0.5, kRw, true, waits);
+  }
+  EXPECT_FALSE(watch.service(kRw).open_outage());
+}
+
 TEST(Routes, AKeptSessionThatGoesOnProvesNothing) {
   Watch watch;
   watch.See(0, 0.02, kRw, true, Primary(1));

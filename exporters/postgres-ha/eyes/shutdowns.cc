@@ -1,0 +1,59 @@
+#include "exporters/postgres-ha/eyes/shutdowns.h"
+
+#include <map>
+#include <vector>
+
+#include "common/guarded.h"
+
+namespace {
+
+constexpr Duration kAnnouncementHolds = std::chrono::hours(1);  // The longest poll interval.
+
+struct ShutdownRegistry {
+  struct Parked {
+    std::unique_ptr<Connection> connection;
+    double start_unix_seconds = 0;
+  };
+  std::map<double, SmartShutdown> shutdowns;
+  std::map<const ParkedConnection*, Parked> parked;
+
+  std::optional<SmartShutdown> Since(double start_unix_seconds, Instant since) const {
+    const auto found = shutdowns.find(start_unix_seconds);
+    if (found == shutdowns.end() || found->second.announced < since) return std::nullopt;
+    return found->second;
+  }
+};
+
+Guarded<ShutdownRegistry>& Shutdowns() {
+  static auto* const registry = new Guarded<ShutdownRegistry>;
+  return *registry;
+}
+
+}  // namespace
+
+void AnnounceShutdown(double start_unix_seconds, Instant last_login) {
+  std::vector<std::unique_ptr<Connection>> closed_after_unlocking;
+  Shutdowns().With([&](ShutdownRegistry& registry) {
+    const Instant now = Clock::now();
+    std::erase_if(registry.shutdowns, [&](auto& item) { return now - item.second.announced > kAnnouncementHolds; });
+    registry.shutdowns[start_unix_seconds] = {.announced = now, .last_login = last_login};
+    for (auto& [owner, parked] : registry.parked)
+      if (parked.start_unix_seconds == start_unix_seconds) closed_after_unlocking.push_back(std::move(parked.connection));
+  });
+}
+
+std::optional<SmartShutdown> ShutdownSince(double start_unix_seconds, Instant since) {
+  return Shutdowns().With([&](const ShutdownRegistry& registry) { return registry.Since(start_unix_seconds, since); });
+}
+
+std::unique_ptr<Connection> ParkedConnection::Take() {
+  taken_ = Clock::now();
+  auto entry = Shutdowns().With([&](ShutdownRegistry& registry) { return registry.parked.extract(this); });
+  return entry ? std::move(entry.mapped().connection) : nullptr;
+}
+
+void ParkedConnection::Park(std::unique_ptr<Connection> connection, double start_unix_seconds) {
+  Shutdowns().With([&](ShutdownRegistry& registry) {
+    if (!registry.Since(start_unix_seconds, taken_)) registry.parked[this] = {std::move(connection), start_unix_seconds};
+  });
+}
