@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "common/endpoint/host_port.h"
+
 // Evidence about other clients than the exporter: what servers and poolers report, and what the application's role
 // meets.
 
@@ -92,4 +94,6 @@ struct ApplicationLook {
   std::string error = {};
   bool has_worked = false;  // The check has succeeded since it was configured.
   std::optional<SequenceUse> sequence = {};
+  HostPort address = {};
+  std::optional<double> writable_server = {};  // The start time of the server, if the session could have written there.
 };

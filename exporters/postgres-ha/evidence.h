@@ -76,6 +76,7 @@ struct SqlLook {
   std::optional<ServerHealth> health = {};  // asked at a scrape
   // For a member that was found behind a name: the address that was dialled, and what the server calls itself.
   std::string address = {}, own_name = {};
+  bool responded_late = false;  // The response to an earlier poll, which had timed out, has come.
   bool yields_to_pool = false;  // The session is renewed after this poll, so a new one may get its place in the pool.
   Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
   // Whether it has the role of the one that is written to.
@@ -94,7 +95,10 @@ struct RouteLook {
   RouteKind route = RouteKind::kReadWrite;
   bool fresh = false;  // a new session; else the one that is kept open
   SqlLook landed;
+  bool by_application = false;  // The new session was that of the application's check.
 };
+
+constexpr Duration kApplicationInterval = std::chrono::seconds(5);
 
 // One new session at an address to which clients would be sent if a certain member led.
 struct BackendLook {

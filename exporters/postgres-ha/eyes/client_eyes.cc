@@ -4,7 +4,6 @@ namespace {
 
 using CheckResult = ApplicationLook::Result;
 
-constexpr Duration kApplicationInterval = std::chrono::seconds(5);
 constexpr Duration kSequencesInterval = std::chrono::minutes(1);
 // A write port may lead to another server by now, so a connection without a response is not kept for long.
 constexpr Duration kGiveUpApplication = std::chrono::seconds(10);
@@ -13,7 +12,8 @@ constexpr Statement kFetchRows = {"statement", "fetch 100 from sentinel_check"};
 constexpr Statement kCloseCursor = {"statement", "close sentinel_check"};
 constexpr Statement kIsReadOnly = {
     "read_only",
-    "select pg_catalog.pg_is_in_recovery() or pg_catalog.current_setting('default_transaction_read_only')::boolean"};
+    "select pg_catalog.pg_is_in_recovery() or pg_catalog.current_setting('default_transaction_read_only')::boolean,"
+    " extract(epoch from pg_catalog.pg_postmaster_start_time())"};
 
 // A sequence ends at its maximum, or at that of its column's type. Reading one takes an entry in the server's lock
 // table, so at most 500 are read, and none that is too large to run out.
@@ -74,7 +74,9 @@ absl::Status ApplicationEye::Check(const Deadline& deadline, ApplicationLook& lo
     look.result = absl::IsDeadlineExceeded(answer.status()) ? CheckResult::kTimesOut : CheckResult::kStatementFails;
     return answer.status();
   }
-  if (options_.writes && answers->at(1)->rows == std::vector<Row>{{"t"}}) {
+  const std::vector<Row>& server = answers->at(1)->rows;
+  if (server.size() == 1 && server[0].size() == 2 && server[0][0] == "f") look.writable_server = ToNumber(server[0][1]);
+  if (options_.writes && !look.writable_server) {
     look.result = CheckResult::kReadOnly;
     return absl::FailedPreconditionError("its transactions are read-only; if that is intended, set writes: false");
   }
@@ -104,7 +106,7 @@ Next ApplicationEye::Look(const Deadline& deadline) {
     address_ = {address->host, address->port};
     connection_.emplace(At(options_.connection, *address), kGiveUpApplication);
   }
-  ApplicationLook look;
+  ApplicationLook look{.address = address_};
   status_ = Check(deadline, look);
   if (connection_->answer() != Answer::kTimeout) connection_->Close();
   // A shortage of the exporter's descriptors or memory says nothing about the application.

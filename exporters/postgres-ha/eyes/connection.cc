@@ -170,6 +170,8 @@ absl::Status Connection::Silent(const std::string& what) {
   return Clock::now() - pending_since_ > give_up_pending_ ? Fail(status) : status;
 }
 
+void Connection::NoteResponse() { responded_late_ |= std::exchange(pending_since_, Instant::max()) != Instant::max(); }
+
 absl::Status Connection::Lost(const std::string& what) {
   answer_ = pq_ && pq_->goodbye ? Answer::kStarting : Answer::kUnreachable;
   goodbye_ = goodbye_ || (pq_ && pq_->goodbye);
@@ -262,7 +264,8 @@ absl::Status Connection::Refused(const std::string& message, const Deadline& dea
     pause = kBackOffFull;
   }
   certificate_expired_ = answer_ == Answer::kBadCertificate;
-  not_before_ = Clock::now() + pause;
+  refused_at_ = Clock::now();
+  not_before_ = refused_at_ + pause;
   if (MetBy(answer_) == PollOutcome::kClosed || MetBy(answer_) == PollOutcome::kSilent) InvalidateAddress(options_.host);
   ++address_;
   return Fail(refusal_);
@@ -301,7 +304,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   ++sessions_;
   goodbye_ = crashed_ = false;
   not_before_ = Instant();  // with another password it was let in before the pause was over
-  pending_since_ = Instant::max();
+  NoteResponse();
   answer_ = Answer::kAnswered;
   return absl::OkStatus();
 }
@@ -433,6 +436,7 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
     const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
   std::set<std::string> known = pq_->prepared;
   auto asked = Drain(deadline);  // answers to questions nobody waits for any more
+  if (asked.ok()) NoteResponse();
   if (asked.ok()) asked = Ask(groups);
   if (asked.ok()) asked = Flush(deadline);
   if (!asked.ok()) return asked;
@@ -454,7 +458,6 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
     auto end = ReceiveSync(deadline);
     if (!end.ok()) return end;
   }
-  pending_since_ = Instant::max();
   answer_ = Answer::kAnswered;
   return results;
 }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -62,6 +63,12 @@ class Connection {
   // Makes every wait end early, as at its deadline, once `wanted` returns false. It is called every 100 ms.
   void WaitOnlyWhile(std::function<bool()> wanted) { wanted_ = std::move(wanted); }
 
+  void GiveUpPendingAfter(Duration wait) { give_up_pending_ = wait; }
+  // After a login that the server has refused: makes no further one until `pause` after it.
+  void BackOff(Duration pause) { not_before_ = std::max(not_before_, refused_at_ + pause); }
+  // Whether a response has come after its deadline, since the last call.
+  bool TakeLateResponse() { return std::exchange(responded_late_, false); }
+
   // Ends the session; the next call opens a new one.
   void Close();
   // Also makes a PgBouncer on the way end its session at the server, which it would keep for the next client.
@@ -111,10 +118,11 @@ class Connection {
   absl::Status ReceiveSync(const Deadline& deadline);
   absl::Status Lost(const std::string& what);
   absl::Status Silent(const std::string& what);
+  void NoteResponse();
   std::string Where() const;
 
   ConnectionOptions options_;
-  const Duration give_up_pending_;
+  Duration give_up_pending_;
   std::unique_ptr<Libpq> pq_;
   std::function<bool()> wanted_;
   Answer answer_ = Answer::kUnreachable;
@@ -122,6 +130,8 @@ class Connection {
   bool certificate_expired_ = false;  // at the last login that failed
   std::optional<std::string> trusted_with_;  // the stamp of the CA file at the last login with TLS
   int sessions_ = 0;
+  bool responded_late_ = false;
+  Instant refused_at_ = Instant();
   Instant pending_since_ = Instant::max();  // unanswered since
   Instant not_before_ = Instant();     // no new session before: back-off
   absl::Status refusal_;               // why, and as which answer

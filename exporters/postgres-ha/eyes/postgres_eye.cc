@@ -119,7 +119,12 @@ Next PostgresEye::Look(const Deadline& due) {
   RenewSharedSession(begin);
   distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
 
-  bool fast = board_->pace() == Pace::kFast;
+  const auto [fast, has_leader] = board_->With([&](const DataSet& d) {
+    return std::pair(d.pace() == Pace::kFast && !d.logins().IsSlow(member_, Clock::now()),
+                     d.history().leader() != member_ && d.postgres().state() == OutageWatch::State::kUp);
+  });
+  // A server that starts or stops logs each attempt, and no outage ends with it while another one leads.
+  if (look.answer == Answer::kStarting && has_leader) session_.connection().BackOff(1s);
   // A session that breaks is seen at once: the server's last words wake the eye.
   Connection& connection = session_.connection();
   int fd = connection.open() ? connection.fd() : -1;

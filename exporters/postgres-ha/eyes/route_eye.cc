@@ -6,16 +6,12 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kKeptInterval = 250ms, kFastRouteInterval = 250ms, kWrongInterval = 50ms;
-constexpr Duration kFailingInterval = 1s;
-constexpr Duration kGiveUpPending = 2s;
-// Landing wrong for longer than this is no transition any more. A kept session is let go then: a pool
-// would keep it, but it would tell nothing about the route.
-constexpr Duration kKeepWrong = 10s;
+constexpr Duration kKeptInterval = 250ms;
+constexpr Duration kGiveUpPending = 2s, kGiveUpSlowServer = 60s;
 
 }  // namespace
 
-RouteEye::RouteEye(std::shared_ptr<EyeBoard<Evidence>> board, const std::string& site, RouteKind kind,
+RouteEye::RouteEye(std::shared_ptr<DataSetBoard> board, const std::string& site, RouteKind kind,
                    bool fresh, ConnectionOptions connection, bool accepts_primary, Duration interval)
     : board_(std::move(board)),
       kind_(kind),
@@ -26,56 +22,58 @@ RouteEye::RouteEye(std::shared_ptr<EyeBoard<Evidence>> board, const std::string&
       interval_(fresh ? interval : kKeptInterval),
       session_(std::move(connection), kGiveUpPending) {}
 
-Duration RouteEye::Pause(bool fast) const {
-  if (!fresh_) return interval_;
-  bool wrong = wrong_since_ != Instant::max() && begin_ - wrong_since_ < kKeepWrong;
-  if (fast) return std::min(interval_, wrong ? kWrongInterval : kFastRouteInterval);
-  return right_in_a_row_ > 0 ? interval_ : std::min(interval_, kFailingInterval);
-}
-
-// Whether sessions land wrong, with right ones in between or not.
-void RouteEye::Note(const SqlLook& landed) {
-  bool answered = landed.answer == Answer::kAnswered;
-  bool right = answered && LandsRight(kind_, accepts_primary_, landed);
-  right_in_a_row_ = right ? right_in_a_row_ + 1 : 0;
-  if (answered && !right) wrong_since_ = std::min(wrong_since_, begin_);
-  if (!answered || right_in_a_row_ >= kRouteRise) wrong_since_ = Instant::max();
-}
-
-// Of a new session only one that is still pending is kept, for the next look.
-void RouteEye::LetGo(const SqlLook& landed) {
-  bool pending = IsTimeout(landed.answer);
-  bool stuck = wrong_since_ != Instant::max() && begin_ - wrong_since_ > kKeepWrong;
-  if (fresh_ ? !pending : stuck) session_.connection().Close();
-  if (!fresh_ && stuck) wrong_since_ = Instant::max();
-}
-
-Next RouteEye::Look(const Deadline& deadline) {
-  bool fast = board_->pace() == Pace::kFast;
-  Instant due = begin_ == Instant() ? begin_ : begin_ + Pause(fast);
-  if (fresh_ && Clock::now() < due) return {.status = status_, .at = due, .tried = false};  // poked, but asked just now
-
-  begin_ = Clock::now();
+SqlLook RouteEye::Poll(const Deadline& deadline) {
+  const Instant begin = Clock::now();
   RouteLook look{.route = kind_, .fresh = fresh_, .landed = {}};
   status_ = session_.See(deadline, look.landed);
   // Clients use this very name, so they too refuse a certificate that no longer has it, as after a failover.
   if (has_responded_ && IsCertificateOfOtherHost(look.landed.error)) look.landed.answer = Answer::kBadCertificate;
   has_responded_ = has_responded_ || status_.ok();
-  board_->Post({{eye_, begin_, Clock::now()}, site_, look});
-
-  Note(look.landed);
-  if (fresh_ && right_in_a_row_ == 0) InvalidateAddress(session_.connection().host());  // the name may follow the leader
-  LetGo(look.landed);
-  if (!fresh_) session_.GiveWay(look.landed, deadline);
-  fast = board_->pace() == Pace::kFast;
-  Connection& connection = session_.connection();
-  int fd = !fresh_ && connection.open() ? connection.fd() : -1;
-  const Duration pause = Pause(fast);
-  const Instant next = !fresh_ && pause == interval_ ? NextMoment(begin_, pause) : begin_ + pause;
-  return {status_, next, fd, POLLIN, true, session_.asks_again()};
+  board_->Post({{eye_, begin, Clock::now()}, site_, look});
+  return std::move(look.landed);
 }
 
-BackendEye::BackendEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string name, ConnectionOptions connection,
+Instant RouteEye::NextLogin() const {
+  return board_->With([&](const DataSet& d) { return d.NextLogin({site_.site, kind_}, last_login_, interval_, Clock::now()); });
+}
+
+Next RouteEye::LookFresh(const Deadline& deadline) {
+  Connection& connection = session_.connection();
+  const Instant begin = Clock::now();
+  const bool is_pending = connection.fd() >= 0;
+  const bool is_due = is_pending || begin >= NextLogin();
+  if (is_due) {
+    if (!is_pending) last_login_ = begin;
+    const SqlLook landed = Poll(deadline);
+    if (!status_.ok() || !LandsRight(kind_, accepts_primary_, landed)) InvalidateAddress(connection.host());  // the name may follow the leader
+    if (!IsTimeout(landed.answer)) connection.Close();
+  }
+  // Each poll of the open session may bring the next login forward.
+  const Instant recheck = NextMoment(begin, kKeptInterval);
+  const Instant next = connection.fd() >= 0 ? recheck : std::min(recheck, NextLogin());
+  return {.status = status_, .at = next, .tried = is_due, .asks_again = session_.asks_again()};
+}
+
+Next RouteEye::LookKept(const Deadline& deadline) {
+  Connection& connection = session_.connection();
+  const Instant begin = Clock::now();
+  const SqlLook landed = Poll(deadline);
+  session_.GiveWay(landed, deadline);
+  // A pool would keep a session that stays wrong, but it would tell nothing about the route.
+  const bool is_wrong = status_.ok() && !LandsRight(kind_, accepts_primary_, landed);
+  wrong_since_ = is_wrong ? std::min(wrong_since_, begin) : Instant::max();
+  if (is_wrong && begin - wrong_since_ > kRouteTransition) {
+    connection.Close();
+    wrong_since_ = Instant::max();
+  }
+  const bool is_slow = board_->With([&](const DataSet& d) { return d.logins().IsMerelySlow({site_.site, kind_}, begin); });
+  connection.GiveUpPendingAfter(is_slow ? kGiveUpSlowServer : kGiveUpPending);
+  return {status_, NextMoment(begin, interval_), connection.open() ? connection.fd() : -1, POLLIN, true, session_.asks_again()};
+}
+
+Next RouteEye::Look(const Deadline& deadline) { return fresh_ ? LookFresh(deadline) : LookKept(deadline); }
+
+BackendEye::BackendEye(std::shared_ptr<DataSetBoard> board, std::string name, ConnectionOptions connection,
                        Duration interval, bool as_application)
     : board_(std::move(board)),
       name_(std::move(name)),
@@ -94,6 +92,8 @@ absl::Status BackendEye::LogIn(const Deadline& deadline, SqlLook& landed) {
 Next BackendEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   if (begin < due_) return {.status = {}, .at = due_, .tried = false};
+  if (!board_->With([&](const DataSet& d) { return d.backends().NeedsTest(name_, d.history().leader()); }))
+    return {.status = {}, .at = NextMoment(begin, 1s), .tried = false};
   due_ = begin + interval_;
   BackendLook look{name_, {}};
   const absl::Status status = as_application_ ? LogIn(deadline, look.landed) : session_.See(deadline, look.landed);

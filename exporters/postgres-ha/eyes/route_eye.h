@@ -5,53 +5,52 @@
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/session.h"
-#include "exporters/postgres-ha/verdict/routes.h"
+#include "exporters/postgres-ha/verdict/verdict.h"
 
 // An eye on a route: where does the port for writing (or reading) really lead? Two for each route,
 // with one connection each: one keeps its session and looks every 250 ms, as a client with a pool
-// would; the other opens a new session, as a client that connects now: every 5 s, every 250 ms while
-// anything is suspect, every 50 ms for the first ten seconds in which it lands wrong now and then, and
-// every second through a failure that lasts.
+// would; the other opens a new session, as a client that connects now, whenever LoginPace says so.
 //
 // A new session that is not answered is waited for through the following looks, but for two seconds
 // only, unlike a member's: behind a route there may long be another server that would answer.
 class RouteEye : public Collector {
  public:
   // `interval` is that of fresh sessions.
-  RouteEye(std::shared_ptr<EyeBoard<Evidence>> board, const std::string& site, RouteKind kind, bool fresh,
+  RouteEye(std::shared_ptr<DataSetBoard> board, const std::string& site, RouteKind kind, bool fresh,
            ConnectionOptions connection, bool accepts_primary, Duration interval);
   Next Look(const Deadline& deadline) override;
 
  private:
-  Duration Pause(bool fast) const;
-  void Note(const SqlLook& landed);
-  void LetGo(const SqlLook& landed);
+  SqlLook Poll(const Deadline& deadline);
+  Next LookFresh(const Deadline& deadline);
+  Next LookKept(const Deadline& deadline);
+  Instant NextLogin() const;
 
-  const std::shared_ptr<EyeBoard<Evidence>> board_;
+  const std::shared_ptr<DataSetBoard> board_;
   const RouteKind kind_;
   const bool fresh_, accepts_primary_;
   const MemberId site_;
   const std::string eye_;
   const Duration interval_;
   Session session_;
-  int right_in_a_row_ = kRouteRise;
   bool has_responded_ = false;
   absl::Status status_;
-  Instant begin_ = Instant(), wrong_since_ = Instant::max();  // wrong: landed, but not right
+  Instant last_login_ = Instant::min();
+  Instant wrong_since_ = Instant::max();  // wrong: landed, but not right
 };
 
 // Opens a new session at a Backend. Only forecasts use the result. With the application's identity it only shows that
 // the login succeeds, because a standby cannot run every statement.
 class BackendEye : public Collector {
  public:
-  BackendEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string name, ConnectionOptions connection,
+  BackendEye(std::shared_ptr<DataSetBoard> board, std::string name, ConnectionOptions connection,
              Duration interval, bool as_application);
   Next Look(const Deadline& deadline) override;
 
  private:
   absl::Status LogIn(const Deadline& deadline, SqlLook& landed);
 
-  const std::shared_ptr<EyeBoard<Evidence>> board_;
+  const std::shared_ptr<DataSetBoard> board_;
   const std::string name_;
   const Duration interval_;
   const bool as_application_;

@@ -183,6 +183,7 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::SeeAnd(
   if (connection_.open()) left_for_.reset();
   if (left_for_) look.last_login = left_for_->last_login;
   look.goodbye = connection_.goodbye() || left_for_;
+  look.responded_late = connection_.TakeLateResponse();
   look.yields_to_pool = answers.ok() && connection_.HoldsUpPooler();
   look.crashed = connection_.crashed();
   return answers;

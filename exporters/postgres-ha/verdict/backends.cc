@@ -68,6 +68,15 @@ void Backends::Update(const DataSetOptions& options, const Members& members,
   all_ = std::move(updated);
 }
 
+bool Backends::NeedsTest(const std::string& name, const MemberId& leader) const {
+  const auto own = all_.find(name);
+  if (own == all_.end() || own->second.member != leader) return true;
+  return std::ranges::any_of(all_, [&](auto& item) {
+    const Backend::Session* last = item.second.session.Last();
+    return item.second.kind == own->second.kind && (last == nullptr || last->answer != Answer::kAnswered);
+  });
+}
+
 void Backends::Observe(const BackendLook& look, Landing landed_on, Instant end) {
   if (const auto backend = all_.find(look.name); backend != all_.end())
     backend->second.session.See({look.landed.answer, look.landed.error, std::move(landed_on)}, end,

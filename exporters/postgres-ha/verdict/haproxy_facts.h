@@ -79,6 +79,8 @@ class Backends {
  public:
   void Update(const DataSetOptions& options, const Members& members, const std::vector<HaproxyStatus>& haproxies);
   void Observe(const BackendLook& look, Landing landed_on, Instant end);
+  // A test at the leader only explains a failure of the same test elsewhere, so it rests while all succeed.
+  bool NeedsTest(const std::string& name, const MemberId& leader) const;
   const std::map<std::string, Backend>& all() const { return all_; }  // By name: "host:port" or "role@host:port".
   int revision() const { return revision_; }
 

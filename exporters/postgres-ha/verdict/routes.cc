@@ -143,7 +143,7 @@ bool Routes::IsMerelySlow(const Evidence& e, const RouteLook& look) const {
 }
 
 bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& landed_on,
-                  const std::string& leading, const Now& now) {
+                  const std::string& leading, const Now& now, bool server_is_slow) {
   auto watched = watched_.find({e.member.site, look.route, look.fresh});
   auto judged = judged_.find(look.route);
   if (watched == watched_.end() || judged == judged_.end()) return false;
@@ -153,6 +153,9 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   bool right = state == RouteState::kOk, edge = w.state && right != w.right;
   Account(w, state, e);
   w.right = right;
+  const Result proven = ProvenBy(look, right);
+  w.works = proven == Result::kOk || proven == Result::kLikely;
+  if (!look.fresh && look.route == RouteKind::kReadWrite) kept_writers_[e.member.site] = {e.begin, look.landed};
   w.landed_on = landed_on;
   w.answer = look.landed.answer;
   if (look.landed.pooler_lacks_server) w.pooler_error = look.landed.error;
@@ -172,12 +175,38 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   std::string proof = RouteEyeName(e.member.site, look.route, true);
   if (look.route == RouteKind::kReadOnly && !candidates.count(proof)) return edge;
   sweep.SetCandidates(std::move(candidates));
-  auto whole = sweep.Add(e.eye, AttemptBy(ProvenBy(look, right), look.landed, e));
+  auto whole = sweep.Add(e.eye, AttemptBy(proven, look.landed, e));
   if (!whole) return edge;
   if (whole->result != Result::kLikely) service.Looked(e.end);
+  ServiceOptions debounce = ToServiceOptions(options_, look.route);
+  if (server_is_slow) debounce.rise = 1;
+  service.Configure(std::move(debounce));
   // Sessions that reach either server after a switchover are covered by kRouteRise.
   auto event = service.Attempted(state == RouteState::kWrongRole ? *whole : window.Merge(*whole), now);
   return edge || event.opened || event.closed;
+}
+
+bool Routes::Works(const std::string& site, const RouteLook& look) const {
+  const auto watched = watched_.find({site, look.route, look.fresh});
+  return watched != watched_.end() && watched->second.works;
+}
+
+std::optional<Evidence> Routes::ConfirmedBy(const ApplicationLook& check, PollTime time) const {
+  constexpr RouteKind kWrite = RouteKind::kReadWrite;
+  for (auto& site : options_.sites) {
+    const auto route = std::ranges::find(site.routes, kWrite, &RouteOptions::kind);
+    if (route == site.routes.end() || HostPort{route->host, route->port} != check.address) continue;
+    const RoutePolls& fresh = watched_.at({site.name, kWrite, true});
+    const RoutePolls& kept = watched_.at({site.name, kWrite, false});
+    // Judge() depends on the room in the exporter's own pool, which only its own login can show.
+    if (!fresh.works || !fresh.has_room || !kept.works || site.route_interval < kApplicationInterval) continue;
+    const auto& [polled, server] = kept_writers_.at(site.name);
+    if (check.writable_server != server.start_unix_seconds) continue;
+    return Evidence{{RouteEyeName(site.name, kWrite, true), std::min(polled, time.begin), time.end},
+                    {site.name, ""},
+                    RouteLook{.route = kWrite, .fresh = true, .landed = server, .by_application = true}};
+  }
+  return std::nullopt;
 }
 
 RoutesStatus Routes::Status(Instant now) const {

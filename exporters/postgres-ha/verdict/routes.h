@@ -13,6 +13,8 @@
 // A new session lands on either server while HAProxy still takes two for good: this many must land
 // right in a row before the route counts as mended.
 constexpr int kRouteRise = 10;
+// Landing wrong for longer than this is no transition any more.
+constexpr Duration kRouteTransition = std::chrono::seconds(10);
 
 enum class RouteState { kOk, kWrongRole, kRefused, kTimeout, kDenied, kOther };
 inline const std::map<RouteState, std::string_view> kRouteStateNames = {
@@ -29,6 +31,7 @@ struct RoutePolls {
   std::optional<std::string> pooler_error;
   std::string client_address;             // see SqlLook
   bool right = false, pooled = false;
+  bool works = false;                     // It is right, and that server does its work.
   Instant end = Instant();
   double seconds = 0;                     // that the last look took
   std::map<RouteState, double> state_seconds;
@@ -61,8 +64,14 @@ class Routes {
   void Configure(const DataSetOptions& options);
 
   // `leading`: the site of the holder. Returns whether it is a moment to look more closely.
+  // `server_is_slow`: nothing else fails on this route, and it gets no additional logins. One success then mends it.
   bool Step(const Evidence& evidence, const RouteLook& look, const Landing& landed_on,
-            const std::string& leading, const Now& now);
+            const std::string& leading, const Now& now, bool server_is_slow = false);
+  // The application's check as a new session through a write port, if it has reached the same server as the open one.
+  // That saves a login. Only a route that works can be confirmed so: a failure may be the application's own.
+  std::optional<Evidence> ConfirmedBy(const ApplicationLook& check, PollTime time) const;
+  // Whether the last look of this kind found that the route works.
+  bool Works(const std::string& site, const RouteLook& look) const;
   RoutesStatus Status(Instant now) const;
   void KeepOnly(const Members& members);
 
@@ -90,6 +99,7 @@ class Routes {
   DataSetOptions options_;
   std::map<Key, RoutePolls> watched_;
   std::map<RouteKind, Judged> judged_;
+  std::map<std::string, std::pair<Instant, SqlLook>> kept_writers_;  // By site: the last such look, and its begin.
 };
 
 // Whether a session that got an answer landed where the route should lead: for writing where writes

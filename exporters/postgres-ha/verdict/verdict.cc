@@ -104,8 +104,11 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   if (auto* pooler = std::get_if<PoolerLook>(&e.seen)) clients_.Observe(*pooler, {e.begin, e.end});
   if (auto* backend = std::get_if<BackendLook>(&e.seen))
     backends_.Observe(*backend, members_.LandedOn(backend->landed), e.end);
-  if (auto* application = std::get_if<ApplicationLook>(&e.seen)) clients_.Observe(*application, {e.begin, e.end});
-  if (auto* check = std::get_if<ApplicationLook>(&e.seen); check && CauseOf(*check) == nullptr) application_.Succeeded();
+  if (auto* application = std::get_if<ApplicationLook>(&e.seen)) {
+    clients_.Observe(*application, {e.begin, e.end});
+    if (CauseOf(*application) == nullptr) application_.Succeeded();
+    if (auto login = routes_.ConfirmedBy(*application, {e.begin, e.end})) Observe(*login, std::get<RouteLook>(login->seen), now);
+  }
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
   history_.Expire(e.end);
@@ -133,6 +136,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   const std::string last_leader = renames_leader ? LabelOf(members_.all(), id) : postgres().last_holder();
   const auto change = members_.ObserveSql(id, look, time, last_leader);
   if (change != ClusterIdentity::Change::kNone) history_.Reset(change);
+  logins_.ObservePoll(id, look, e.end);
   if (ReachedHost(look)) availability_.ObserveContact(e.begin);
   availability_.ObserveUpstream(members_, e.end);
 
@@ -151,7 +155,10 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     const Result result = availability_.Classify(members_, id);
     members_.SetConclusive(id, result != Result::kVoid);
     FinishRound(availability_.ObserveMember(members_, history_.leader(), id, result, trouble, now), e.end, now);
-    if (history_.ObserveSql(members_, id, before, availability_.service(), now)) PollFaster(e.end);
+    if (history_.ObserveSql(members_, id, before, availability_.service(), now)) {
+      PollFaster(e.end);
+      if (look.Writable()) logins_.ObserveNewLeader();
+    }
   }
   history_.IgnoreHeartbeats(id, look.heartbeats);
 }
@@ -185,7 +192,16 @@ void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now
     const bool open = write_port->state() != OutageWatch::State::kDown;
     FinishRound(availability_.ObserveWritePort(members_, history_.leader(), e, look.landed, open, now), e.end, now);
   }
-  if (routes_.Step(e, look, landed_on, LeadingSite().name, now)) PollFaster(e.end);
+  const LoginPace::Route route{e.member.site, look.route};
+  if (routes_.Step(e, look, landed_on, LeadingSite().name, now, logins_.IsMerelySlow(route, e.end))) PollFaster(e.end);
+  if (const Service* port = routes_.service(look.route))
+    logins_.ObserveRoute(route, look, landed, routes_.Works(e.member.site, look), port->open_outage().has_value(), {e.begin, e.end});
+}
+
+Instant DataSet::NextLogin(const LoginPace::Route& route, Instant last, Duration interval, Instant now) const {
+  LoginPace::Situation situation{.interval = interval, .has_changed = pace_ == Pace::kFast};
+  if (postgres().open_outage()) situation.failed_leader = history_.leader();
+  return logins_.NextLogin(route, last, situation, now);
 }
 
 void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, const Now& now) {

@@ -10,6 +10,7 @@
 #include "exporters/postgres-ha/verdict/corroboration.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
+#include "exporters/postgres-ha/verdict/login_pace.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
 #include "exporters/postgres-ha/verdict/verified_check.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
@@ -24,6 +25,7 @@
 //   BlockedClients    whether other clients wait or fail all the same
 //   ClientOutages     for how long they did
 //   Routes            whether the ports that clients use lead to the right server
+//   LoginPace         when a server may get additional logins
 //   *Facts            what Patroni, HAProxy and etcd report
 class DataSet final : public ServiceVerdict {
  public:
@@ -47,6 +49,8 @@ class DataSet final : public ServiceVerdict {
   const HaproxyFacts& haproxy() const { return haproxy_; }
   const BlockedClients& clients() const { return clients_; }
   bool ApplicationHasWorked() const { return application_.has_worked(); }
+  const LoginPace& logins() const { return logins_; }
+  Instant NextLogin(const LoginPace::Route& route, Instant last, Duration interval, Instant now) const;
   const Backends& backends() const { return backends_; }
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
@@ -80,6 +84,7 @@ class DataSet final : public ServiceVerdict {
   Availability availability_;
   Routes routes_;
   ClientOutages client_outages_;
+  LoginPace logins_;
   Membership members_;
   DiscoveredServers discovered_;
   WriteChecks write_checks_;

@@ -1,0 +1,133 @@
+// Counts the logins through a write port on the simulated clock.
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <functional>
+
+#include "tests/exporters/postgres-ha/replay.h"
+
+namespace login_pace_test {
+
+using namespace std::chrono_literals;
+
+constexpr RouteKind kWrite = RouteKind::kReadWrite;
+constexpr double kServerStart = 77;
+using Server = std::function<SqlLook(double seconds)>;
+
+SqlLook Healthy(double /*seconds*/) { return Primary(1000, 1, kServerStart); }
+
+// It is frozen for the first `stall` seconds of each `period`.
+Server Stalling(double stall, double period) {
+  return [=](double seconds) {
+    const double phase = std::fmod(seconds, period);
+    SqlLook look = phase < stall ? Failed(Answer::kTimeout) : Healthy(seconds);
+    look.responded_late = phase == stall;
+    return look;
+  };
+}
+
+// No login fails, because earlier failures would make the next outage an intermittent one, which ends later.
+SqlLook RespondsLate(double seconds) { return Stalling(0, 3)(seconds); }
+
+class Logins : public testing::Test {
+ protected:
+  Logins() { During(60, Healthy); }
+
+  static DataSetOptions Options() {
+    DataSetOptions options = OneSite();
+    options.sites[0].members.resize(1);
+    options.sites[0].route_interval = 5s;
+    options.sites[0].routes = {{kWrite, "proxy", 5432}};
+    return options;
+  }
+
+  // Returns the logins of the route's own check. The port behaves as the server does, unless `port` is given.
+  int During(double seconds, const Server& server, const Server& port = nullptr) {
+    int logins = 0;
+    for (const double end = now_ + seconds; now_ < end; now_ += 0.25) {
+      const auto poll_route = [&](bool fresh) {
+        const RouteLook look{kWrite, fresh, (port ? port : server)(now_)};
+        set_.Observe(EvidenceOf(RouteEyeName("on-premise", kWrite, fresh), kOnPremise, now_, 0, look), NowAt(now_));
+      };
+      set_.Observe(SqlEvidence("pg1", now_, 0, server(now_)), NowAt(now_));
+      poll_route(false);
+      if (application_ && std::fmod(now_, 5) == 0)
+        set_.Observe(EvidenceOf("application", {}, now_, 0, *application_), NowAt(now_));
+      if (At(now_) < set_.NextLogin({"on-premise", kWrite}, last_login_, 5s, At(now_))) continue;
+      last_login_ = At(now_);
+      poll_route(true);
+      ++logins;
+    }
+    return logins;
+  }
+
+  Service Port() const { return set_.Snapshot(NowAt(now_)).routes.services.at(kWrite); }
+
+  DataSet set_{Options()};
+  std::optional<ApplicationLook> application_;
+  double now_ = 0;
+  Instant last_login_ = Instant::min();
+};
+
+TEST_F(Logins, OneTimeoutCostsAtMostTwo) {
+  EXPECT_EQ(During(60, Healthy), 12);
+  EXPECT_LE(During(60, Stalling(0.25, 60)), 14);
+}
+
+TEST_F(Logins, SlowServerGetsNoMoreThanAHealthyOne) {
+  for (auto [stall, period] : {std::pair{0.25, 2.0}, {1, 3}, {3, 7}, {8, 12}}) {
+    During(60, Stalling(stall, period));
+    EXPECT_LE(During(60, Stalling(stall, period)), 12) << stall;
+  }
+}
+
+TEST_F(Logins, OutageOfASlowServerEndsWithTheNextLogin) {
+  During(30, RespondsLate);
+  During(20, Stalling(60, 60));
+  EXPECT_TRUE(Port().open_outage());
+  During(5, Healthy);
+  EXPECT_FALSE(Port().open_outage());
+}
+
+TEST_F(Logins, DeadProxyIsMeasuredCloselyEvenIfTheServerIsSlow) {
+  During(31, RespondsLate);
+  During(8, Healthy, [](double) { return Failed(Answer::kRefused); });
+  EXPECT_EQ(During(3, Healthy), kRouteRise);
+  ASSERT_EQ(Port().outages().size(), 1U);
+  EXPECT_NEAR(Port().outages()[0].low_seconds, 8, 0.3);
+  EXPECT_EQ(During(60, Healthy), 12);
+}
+
+TEST_F(Logins, PortThatStaysWrongReturnsToTheNormalInterval) {
+  const Server standby = [](double) { return Standby(1000, 1, 78); };
+  During(130, Healthy, standby);
+  EXPECT_EQ(During(60, Healthy, standby), 12);
+}
+
+TEST_F(Logins, ApplicationStandsInOnlyWhileItReachesTheSameServer) {
+  application_ = {.address = {"proxy", 5432}, .writable_server = kServerStart};
+  EXPECT_EQ(During(60, Healthy), 0);
+  EXPECT_TRUE(set_.Snapshot(NowAt(now_)).routes.sessions.at(1).current);
+  for (const ApplicationLook& other : {ApplicationLook{.address = {"proxy", 5432}},
+                                       {.address = {"proxy", 5432}, .writable_server = 78},
+                                       {.address = {"10.0.0.1", 5432}, .writable_server = kServerStart}}) {
+    application_ = other;
+    EXPECT_EQ(During(60, Healthy), 12);
+  }
+}
+
+TEST(BackendLogins, LeaderIsTestedOnlyWhileAStandbyFails) {
+  DataSetOptions options = OneSite();
+  options.application.emplace().connection.user = "app";
+  DataSet set(options);
+  const std::string at_leader = "app@10.0.0.1:5432";
+  const std::string at_standby = "app@10.0.0.2:5432";
+  Deliver(set, EvidenceOf("backend", {}, 0, 0, BackendLook{at_leader, Primary(1)}));
+  for (bool fails : {false, true, false}) {
+    Deliver(set, EvidenceOf("backend", {}, 0, 0, BackendLook{at_standby, fails ? Failed(Answer::kDenied) : Standby(1)}));
+    EXPECT_EQ(set.backends().NeedsTest(at_leader, {"on-premise", "pg1"}), fails);
+    EXPECT_TRUE(set.backends().NeedsTest(at_standby, {"on-premise", "pg1"}));
+  }
+}
+
+}  // namespace login_pace_test
