@@ -1,6 +1,7 @@
 """PostgreSQL without Patroni, and the two exporters that serve its statistics: for the test and the benchmark of /probe."""
 import contextlib
 import re
+import subprocess
 import urllib.error
 
 from .exporter import Exporter as ProgramUnderTest
@@ -82,10 +83,15 @@ class Exporter(ProgramUnderTest):
         return self.probe_until(member, "the page is complete", complete)
 
 
+def peer_version(program):
+    reported = subprocess.run([program, "--version"], capture_output=True, text=True, check=True)
+    return re.search(r"version (\S+)", reported.stdout + reported.stderr)[1]
+
+
 class Peer(WebService):
     """postgres_exporter with its default collectors, for the server at `port`. It sees the tables of one database."""
 
-    def __init__(self, lab, port, program=PEER, flags=(), database="postgres"):
+    def __init__(self, lab, port, program=PEER, flags=(), database="postgres", login="monitor", sslmode="disable"):
         super().__init__(loopback(lab.files), "peer")
-        source = f"DATA_SOURCE_NAME=postgresql://monitor@127.0.0.1:{port}/{database}?sslmode=disable"
+        source = f"DATA_SOURCE_NAME=postgresql://{login}@127.0.0.1:{port}/{database}?sslmode={sslmode}"
         self._launch([source, program, *flags], None, "/")
