@@ -117,6 +117,9 @@ checks(calm_judge always COMMAND ${tests}/false-alarms/judge_test.py)
 checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
+checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
+  tests/exporters/postgres-ha/trace_test
+  COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe release
   COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha/probe_versions_test
