@@ -41,7 +41,7 @@ constexpr Statement kWaits = {
     "   pg_catalog.pg_stat_get_activity(w.pid) s where w.state = 'streaming'),"
     " extract(epoch from current_setting('wal_sender_timeout')::interval), level = 'remote_apply',"
     " extract(epoch from current_setting('wal_retrieve_retry_interval')::interval)"
-    " from (select setting as level from pg_catalog.pg_settings where name = 'synchronous_commit' offset 0) as own"
+    " from (select current_setting('synchronous_commit') as level offset 0) as own"
     " left join (select lower(wait_event) as waits from pg_catalog.pg_stat_get_activity(null)) as sessions on true"
     " group by level"};
 
@@ -120,7 +120,7 @@ Next PostgresEye::Look(const Deadline& due) {
   distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
 
   const auto [fast, has_leader] = board_->With([&](const DataSet& d) {
-    return std::pair(d.pace() == Pace::kFast && !d.logins().IsSlow(member_, Clock::now()),
+    return std::pair(d.PollsFast(member_, Clock::now()),
                      d.history().leader() != member_ && d.postgres().state() == OutageWatch::State::kUp);
   });
   // A server that starts or stops logs each attempt, and no outage ends with it while another one leads.

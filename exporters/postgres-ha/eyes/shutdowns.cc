@@ -38,7 +38,8 @@ void AnnounceShutdown(double start_unix_seconds, Instant last_login) {
     std::erase_if(registry.shutdowns, [&](auto& item) { return now - item.second.announced > kAnnouncementHolds; });
     registry.shutdowns[start_unix_seconds] = {.announced = now, .last_login = last_login};
     for (auto& [owner, parked] : registry.parked)
-      if (parked.start_unix_seconds == start_unix_seconds) closed_after_unlocking.push_back(std::move(parked.connection));
+      if (parked.start_unix_seconds == start_unix_seconds)
+        closed_after_unlocking.push_back(std::move(parked.connection));
   });
 }
 
@@ -54,6 +55,7 @@ std::unique_ptr<Connection> ParkedConnection::Take() {
 
 void ParkedConnection::Park(std::unique_ptr<Connection> connection, double start_unix_seconds) {
   Shutdowns().With([&](ShutdownRegistry& registry) {
-    if (!registry.Since(start_unix_seconds, taken_)) registry.parked[this] = {std::move(connection), start_unix_seconds};
+    if (!registry.Since(start_unix_seconds, taken_))
+      registry.parked[this] = {std::move(connection), start_unix_seconds};
   });
 }

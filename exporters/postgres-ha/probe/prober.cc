@@ -205,7 +205,7 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
     status = tables_.SetDatabases(*answers->at(0), begin);
     ConnectionOptions login = options_;
     if (connection_->shares_session()) {
-      connection_->Close();             // The pool may have no second session.
+      connection_->Close();            // The pool may have no second session.
       login.session_settings = false;  // PgBouncer would log a refused connection for each database.
     }
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
@@ -258,7 +258,8 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0));
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
   if (!polls_succeed || connection_->shares_session()) connection_->Close();
-  parked_.Park(std::move(connection_), polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
+  parked_.Park(std::move(connection_),
+               polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
   out.Add(kProbeError, !status.ok());
   out.Add(kProbeRequests, ++requests_);

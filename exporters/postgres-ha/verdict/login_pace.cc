@@ -27,8 +27,8 @@ void LoginPace::ObservePoll(const MemberId& member, const SqlLook& look, Instant
   if (late.size() > kStallsOfSlowServer) late.pop_front();
 }
 
-void LoginPace::ObserveRoute(const Route& route, const RouteLook& look, const MemberId& landed, bool works, bool is_down,
-                             PollTime time) {
+void LoginPace::ObserveRoute(const Route& route, const RouteLook& look, const MemberId& landed, bool works,
+                             bool is_down, PollTime time) {
   RouteRecord& record = routes_[route];
   if (!landed.name.empty()) record.member = landed;
   ObservePoll(record.member, look.landed, time.end);

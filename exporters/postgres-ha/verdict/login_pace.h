@@ -38,10 +38,10 @@ class LoginPace {
   struct RouteRecord {
     MemberId member;  // Where it led last.
     bool kept_works = true;
-    bool fails = false;  // The last new session did.
+    bool fails = false;    // The last new session did.
     bool stalled = false;  // The last failure was a wait.
     int successes_wanted = 0;
-    std::optional<Instant> wrong_since;  // Sessions reach a wrong server, with right ones in between or not.
+    std::optional<Instant> wrong_since;      // Sessions reach a wrong server, with right ones in between or not.
     Instant covered_until = Instant::min();  // The application's next check should have ended by then.
   };
   std::map<MemberId, std::deque<Instant>> late_responses_;  // The last few.

@@ -207,6 +207,7 @@ Instant DataSet::NextLogin(const LoginPace::Route& route, Instant last, Duration
 void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, const Now& now) {
   if (!round) return;
   if (round->opened || round->closed || round->short_failure) PollFaster(end);
+  if (round->opened || round->closed) aftermath_until_ = end + kFastFor;
   if (round->opened) outage_.Clear();
   if (postgres().open_outage()) outage_.Update(CausesOf(Snapshot(now)));
   if (postgres().open_outage() && !outage_.causes().empty()) {
@@ -224,6 +225,12 @@ void DataSet::PollFaster(Instant from) {
   // A trouble that lasts does not keep the pace up: only its edges do.
   if (postgres().open_outage() && from - postgres().open_outage()->first_fail > kFastFor) return;
   fast_until_ = std::max(fast_until_, from + kFastFor);
+}
+
+bool DataSet::PollsFast(const MemberId& id, Instant now) const {
+  const auto leader = members_.all().find(history_.leader());
+  const bool leader_works = leader != members_.all().end() && leader->second.TakesWrites();
+  return pace_ == Pace::kFast && (!leader_works || now < aftermath_until_) && !logins_.IsSlow(id, now);
 }
 
 const SiteOptions& DataSet::LeadingSite() const {

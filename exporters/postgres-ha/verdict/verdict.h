@@ -51,6 +51,8 @@ class DataSet final : public ServiceVerdict {
   bool ApplicationHasWorked() const { return application_.has_worked(); }
   const LoginPace& logins() const { return logins_; }
   Instant NextLogin(const LoginPace::Route& route, Instant last, Duration interval, Instant now) const;
+  // Whether more polls of the member narrow any bounds: while the leader fails, and for a while after an outage.
+  bool PollsFast(const MemberId& id, Instant now) const;
   const Backends& backends() const { return backends_; }
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
@@ -96,7 +98,7 @@ class DataSet final : public ServiceVerdict {
   EtcdFacts etcd_;
   VerifiedCheck write_port_, application_;
   OutageExplanation outage_;
-  Instant fast_until_;
+  Instant fast_until_, aftermath_until_;
   Pace pace_ = Pace::kCalm;
 };
 

@@ -74,6 +74,13 @@ TEST_F(Logins, OneTimeoutCostsAtMostTwo) {
   EXPECT_LE(During(60, Stalling(0.25, 60)), 14);
 }
 
+TEST_F(Logins, PollsSlowDownAsSoonAsAShortFailureIsOver) {
+  During(0.25, Stalling(1, 60));
+  EXPECT_TRUE(set_.PollsFast({"on-premise", "pg1"}, At(now_)));
+  During(0.25, Healthy);
+  EXPECT_FALSE(set_.PollsFast({"on-premise", "pg1"}, At(now_)));
+}
+
 TEST_F(Logins, SlowServerGetsNoMoreThanAHealthyOne) {
   for (auto [stall, period] : {std::pair{0.25, 2.0}, {1, 3}, {3, 7}, {8, 12}}) {
     During(60, Stalling(stall, period));
@@ -124,7 +131,8 @@ TEST(BackendLogins, LeaderIsTestedOnlyWhileAStandbyFails) {
   const std::string at_standby = "app@10.0.0.2:5432";
   Deliver(set, EvidenceOf("backend", {}, 0, 0, BackendLook{at_leader, Primary(1)}));
   for (bool fails : {false, true, false}) {
-    Deliver(set, EvidenceOf("backend", {}, 0, 0, BackendLook{at_standby, fails ? Failed(Answer::kDenied) : Standby(1)}));
+    Deliver(set,
+            EvidenceOf("backend", {}, 0, 0, BackendLook{at_standby, fails ? Failed(Answer::kDenied) : Standby(1)}));
     EXPECT_EQ(set.backends().NeedsTest(at_leader, {"on-premise", "pg1"}), fails);
     EXPECT_TRUE(set.backends().NeedsTest(at_standby, {"on-premise", "pg1"}));
   }
