@@ -101,5 +101,6 @@ Next BackendEye::Look(const Deadline& deadline) {
   board_->Post({{"backend " + name_, begin, Clock::now()}, {}, std::move(look)});
   // The address may be open only to HAProxy, which is no fault of the exporter's configuration.
   has_worked_ = has_worked_ || status.ok();
-  return {.status = has_worked_ ? status : absl::OkStatus(), .at = due_, .tried = has_worked_};
+  const bool counts = has_worked_ || (as_application_ && absl::IsPermissionDenied(status));
+  return {.status = counts ? status : absl::OkStatus(), .at = due_, .tried = counts};
 }
