@@ -311,6 +311,8 @@ constexpr Cause kSomeWritesToReplica{"some_writes_to_replica",
 constexpr Cause kCanaryOftenFails{"canary_often_fails",
                                   "the canary's writes have failed for more than one of the last three minutes", "",
                                   "RedisCanaryFailing", FaultLevel::kDanger};
+constexpr Cause kRefusedConnections{"refused_connections", "it has repeatedly refused connections in the last minutes",
+                                    "", "RedisClientsNearLimit", FaultLevel::kDefect};
 
 constexpr Cause kReplicationLoop{"replication_loop", "its chain of masters is a loop, so no write reaches it",
                                  "Point it at the master with REPLICAOF.", "RedisReplicationLoop", FaultLevel::kDanger};

@@ -43,7 +43,7 @@ extern const std::vector<const Cause*> kFailoverObstacles;
 // A node rejects some requests. See also kWritesToReplica.
 extern const Cause kRejectsManyClients, kRejectsSomeClients, kRejectsManyWrites, kRejectsSomeWrites,
     kSomeWritesToReplica;
-extern const Cause kCanaryOftenFails;
+extern const Cause kCanaryOftenFails, kRefusedConnections;
 // A working node misses an objective, or endangers its data.
 extern const Cause kReplicationLoop, kPersistenceOff, kRewriteFailed, kReplicaLags, kMemoryNearLimit, kClientsNearLimit,
     kBacklogBelowObjective, kShortBacklog;

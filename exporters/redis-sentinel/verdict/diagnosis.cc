@@ -63,11 +63,9 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (node.lost_data && nodes.now.at - *node.lost_data < kShowDataLossFor) return &kLostData;
   if (const Cause* unfit = WhyUnfit(*info)) return unfit;
   if (info->role == Role::kReplica && info->link_up == false) return WhyNotReplicating(nodes, name);
-  const long long clients = CountedClients(*info);
+  if (info->max_clients > 0 && CountedClients(*info) >= info->max_clients) return &kTooManyClients;
   // Short connections fill the table between two polls. Protected mode is counted as a rejection as well.
-  const bool rejects = node.rejected_connections.Rises(nodes.now.at) >= kRepeated;
-  return info->max_clients > 0 && clients >= (rejects ? *info->max_clients / 2 : *info->max_clients) ? &kTooManyClients
-                                                                                                     : nullptr;
+  return node.rejected_connections.Rises(nodes.now.at) >= kRepeated ? &kRefusedConnections : nullptr;
 }
 
 const Cause* WhyUnknown(const SetSnapshot& set) {

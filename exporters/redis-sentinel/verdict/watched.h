@@ -79,7 +79,7 @@ struct WatchedNode {
   WritePace pace;                           // while it is a master
   DatasetWatch dataset;
   std::optional<Instant> lost_data;         // When it was last found to have lost data.
-  RisingCounter rejected_connections{std::chrono::seconds(10)}, rejected_logins{std::chrono::seconds(10)};
+  RisingCounter rejected_connections{std::chrono::minutes(3)}, rejected_logins{std::chrono::seconds(10)};
   RisingCounter full_copies{std::chrono::minutes(5)};
   Rejections rejected_clients, rejected_writes;
 

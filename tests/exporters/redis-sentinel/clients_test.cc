@@ -650,6 +650,11 @@ TEST_F(KnownCauses, ACanaryThatOftenTimesOutWithoutAnOutage) {
   EXPECT_EQ(Causes(), k1 + " canary_often_fails");
 }
 
+TEST_F(KnownCauses, BurstsThatFillTheClientTableBetweenPolls) {
+  Run(70, [&] { master().rejected_connections_total = second / 20; });
+  EXPECT_EQ(Causes(), k1 + " refused_connections");
+}
+
 TEST_F(KnownCauses, AMissingSentinelOrALoopIsNotOk) {
   sentinels.pop_back();
   nodes[k2]->master = Address(k2);
