@@ -163,6 +163,7 @@ class HttpAttempt {
     result_.wire.tls = trace.tls;
     result_.wire.response = trace.response;
     JudgeResponse(check_, trace, reply.ok() ? &*reply : nullptr, result_);
+    if (trace.code / 100 == 3 && AsksToFollow(check_, url, trace.location)) result_.reason = Reason::kRedirect;
     ExplainLocalCauses(reply.status());
     JudgeTrust(check_.tls, result_);
     // There is no need to wait for the rest of a response whose status has decided the check.

@@ -41,6 +41,8 @@ std::string AtSameServer(const HttpCheck& check, const std::string& url, const s
 
 // Whether both URLs have the same host, and either the same port or a step from http to https.
 bool MayFollow(const std::string& from, const std::string& to);
+// Whether the page behind this redirect decides the check, even if the redirect's own status is an accepted one.
+bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location);
 // Whether a check that follows other hosts may go there: never from https to http, and not with a user in the URL.
 bool MayLeaveFor(const std::string& from, const std::string& to);
 

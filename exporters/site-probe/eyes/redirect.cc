@@ -32,6 +32,13 @@ bool MayFollow(const std::string& from, const std::string& to) {
   return EqualsIgnoringCase(HostOfUrl(from), HostOfUrl(to)) && (upgrades || same_origin);
 }
 
+bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location) {
+  const bool expects_redirect =
+      !check.statuses.empty() && std::ranges::all_of(check.statuses, [](int status) { return status / 100 == 3; });
+  if (location.empty() || expects_redirect) return false;
+  return check.follows_other_hosts || (check.max_redirects > 0 && MayFollow(from, AtSameServer(check, from, location)));
+}
+
 bool MayLeaveFor(const std::string& from, const std::string& to) {
   if (!to.starts_with("https://") && !(to.starts_with("http://") && SchemeOf(from) == "http")) return false;
   return to.substr(0, to.size() - PathOf(to).size()).find('@') == to.npos;

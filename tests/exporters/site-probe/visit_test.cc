@@ -186,6 +186,27 @@ TEST(Redirects, ToAnotherHostReportTheCertificateThatExpiresFirst) {
 }
 
 // A site may begin to redirect from http to https at any time, and its users are still served.
+TEST(Redirects, AreFollowedOnRequestAlthoughTheirStatusIsAccepted) {
+  Peer login(Responds(HttpResponse(502)));
+  Peer front([&](const Socket& s) {
+    const std::string request = ReadRequest(s);
+    std::string location = OriginOf(login);
+    if (request.starts_with("GET /near ")) location = "/broken";
+    if (request.starts_with("GET /loop ")) location = "/loop";
+    const int status = request.starts_with("GET /broken ") ? 502 : 302;
+    Send(s, HttpResponse(status, "", "Location: " + location + "\r\n"), Deadline::In(20s));
+  });
+  const auto reason = [&](const std::string& path, const std::string& keys) {
+    return ReasonName(TryHttp(CheckOf(OriginOf(front) + path, keys), {}, Deadline::In(20s)).reason);
+  };
+  EXPECT_EQ(reason("/far", "status: [200, 302], follow_other_hosts: true"), "status");
+  EXPECT_EQ(reason("/near", "status: [200, 302], redirects: 1"), "status");
+  EXPECT_EQ(reason("/loop", "status: [200, 302], redirects: 3"), "redirect_loop");
+  EXPECT_EQ(reason("/near", "status: [200, 302]"), "passed");
+  EXPECT_EQ(reason("/far", "status: [200, 302], redirects: 1"), "passed") << "it may not follow to another server";
+  EXPECT_EQ(reason("/near", "status: [302], redirects: 1"), "passed") << "only a redirect can pass";
+}
+
 TEST(Redirects, ToTheSamePageAreFollowed) {
   Site site;
   const std::string host = "127.0.0.1:" + std::to_string(site.peer.port());
