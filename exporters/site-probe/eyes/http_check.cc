@@ -202,12 +202,13 @@ class HttpAttempt {
   CheckResult result_;
 };
 
-// Returns the record that all checks of the same server with the same TLS options share.
-std::shared_ptr<Guarded<SharedCertificate>> SharedCertificateFor(const HttpCheck& check) {
+// Returns the record that all checks share that reach a server by the same route, and with the same TLS options.
+std::shared_ptr<Guarded<SharedCertificate>> SharedCertificateFor(const HttpCheck& check, int ip_version) {
   static auto* all = new Guarded<std::map<std::string, std::weak_ptr<Guarded<SharedCertificate>>>>();
   const TlsOptions& tls = check.tls;
   std::string server = HostPortOf(check.url) + '\n' + std::to_string(static_cast<int>(tls.verify));
   for (auto* part : {&tls.server_name, &tls.ca_file, &tls.cert_file, &tls.key_file}) server += '\n' + *part;
+  server += '\n' + std::to_string(ip_version) + '\n' + (check.proxy ? ToText(check.proxy->address) : "");
   for (auto& address : check.addresses) server += '\n' + address;
   if (check.follows_other_hosts) server += '\n' + check.url;  // Its certificate may be that of another host.
   return all->With([&](auto& servers) {
@@ -232,7 +233,7 @@ bool TakeTurnToVerify(SharedCertificate& server, Instant now) {
 
 CheckResult TryWithSession(const HttpCheck& check, const NetworkPolicy& network, const Deadline& deadline,
                            KeptConnection& kept) {
-  if (!kept.verified) kept.verified = SharedCertificateFor(check);
+  if (!kept.verified) kept.verified = SharedCertificateFor(check, network.ip_version);
   const bool due =
       kept.verified->With([](SharedCertificate& server) { return TakeTurnToVerify(server, Clock::now()); });
   const bool resumes = kept.memory && !due;

@@ -92,6 +92,22 @@ TEST(TlsSessions, OneCheckVerifiesAServerForAll) {
   EXPECT_NE(own.verified, all[0].verified);
 }
 
+TEST(TlsSessions, AnotherIpVersionOrAProxyMayLeadToAnotherCertificate) {
+  Site site;
+  Peer proxy(Responds(HttpResponse(403)));
+  const auto record_of = [&](int ip_version, std::optional<HttpProxy> through = {}) {
+    HttpCheck check = site.Check();
+    check.proxy = std::move(through);
+    KeptConnection kept{.resumes = true};
+    Try({"web", check, 5s, 10s, ip_version}, {}, Deadline::In(10s), &kept);
+    return kept.verified;
+  };
+  const auto over_ipv4 = record_of(4);
+  EXPECT_EQ(record_of(4), over_ipv4);
+  EXPECT_NE(record_of(6), over_ipv4);
+  EXPECT_NE(record_of(4, HttpProxy{{"127.0.0.1", proxy.port()}}), over_ipv4);
+}
+
 // Servers behind one address may share their ticket keys, and only one of them may have a bad certificate.
 TEST(TlsSessions, AreNotResumedForAWhileAfterARejectedCertificate) {
   Site site;
