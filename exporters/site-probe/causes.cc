@@ -20,8 +20,6 @@ const Cause kBehindProxy{
     "Allow requests from the exporter's address at the site.", "SiteNobodyLooking"};
 const Cause kOtherAddressFails{"address_fails", "one address of its name fails, while another one serves", "",
                                "SiteDependencyDown"};
-const Cause kNewlyDenied{"newly_denied", "the server now denies a request that it served before", "",
-                         "SiteDependencyDown"};
 const Cause kOwnNetworkFails{"own_network_fails", "no anchor responds either, so the exporter's own network has failed",
                              "Check the network of the exporter's host.", "SiteNobodyLooking"};
 const Cause kNameServerKeepsFailedSite{

@@ -16,7 +16,7 @@ extern const Cause kAddressFails, kSomeRequestsFail, kSlow;
 // For a site whose state is unknown.
 extern const Cause kNeverSeenFromInside, kNoIpv6, kOnlyRedirects, kBehindProxy;
 // For a check.
-extern const Cause kOtherAddressFails, kNewlyDenied, kOwnNetworkFails;
+extern const Cause kOtherAddressFails, kOwnNetworkFails;
 // For an authoritative name server that differs from another one.
 extern const Cause kNameServerKeepsFailedSite, kNameServerLacksName, kNameServerDisagrees, kNameServerFails;
 // For each authoritative name server, while caches or other servers still serve the clients.

@@ -16,13 +16,18 @@ PollOutcome CheckResult::outcome() const {
   return outside_ca_file || denied ? PollOutcome::kRejectsExporter : OutcomeOf(reason);
 }
 
+PollOutcome CheckResult::own_check_outcome() const {
+  const bool is_refused = forbidden() || reason == Reason::kDnsRefused || reason == Reason::kOurCertificateRefused;
+  return is_refused ? PollOutcome::kRefusingWork : OutcomeOf(reason);
+}
+
 bool CheckResult::rejected() const {
   return reason == Reason::kDenied || reason == Reason::kDnsRefused || (!passed() && IsDenial(status));
 }
 
 bool CheckResult::forbidden() const {
-  constexpr int kTooManyRequests = 429;
-  return reason == Reason::kDenied && status != kTooManyRequests;
+  constexpr int kAimedAtTheClient[] = {407, 429, 511};
+  return reason == Reason::kDenied && std::ranges::count(kAimedAtTheClient, status) == 0;
 }
 
 bool CheckResult::has_bad_certificate() const {

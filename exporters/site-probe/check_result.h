@@ -50,9 +50,11 @@ struct CheckResult {
   // What the attempt means for the service. A certificate that the configured ca_file does not cover proves nothing,
   // because that file may be out of date and users do not have it.
   PollOutcome outcome() const;
+  // What it means for one of the user's own checks, which fails if the server's response is not the configured one.
+  PollOutcome own_check_outcome() const;
   // Whether the server rejects or rate-limits the exporter, so that an early retry can only do harm.
   bool rejected() const;
-  // Whether the server denies the request itself. A rate limit does not, because it is aimed at this client.
+  // Whether the server denies the request itself. A rate limit, a proxy or a captive portal is aimed at this client.
   bool forbidden() const;
   // Whether the attempt failed with a certificate that is not valid.
   bool has_bad_certificate() const;

@@ -106,6 +106,7 @@ CheckOptions AtAddress(CheckOptions check, const std::string& address);
 // Every site has two built-in checks. The public one requests the public URL at the site's own address and decides
 // whether the site is up. The provider check imitates the DNS provider's health check.
 inline constexpr char kPublicCheck[] = "public", kProviderCheck[] = "provider";
+inline bool IsBuiltInCheck(std::string_view name) { return name == kPublicCheck || name == kProviderCheck; }
 
 // The label `target_site` of the checks that belong to no site.
 inline constexpr char kNoSite[] = "none";

@@ -61,7 +61,7 @@ def site_incident_one_address_dead(scene: Scene) -> None:
     scene.watch("site-probe", {"checks": [CHECK]})
 
 
-@setup(warns="SiteDependencyDown", says="now denies a request", served=False)
+@setup(warns="SiteDependencyDown", says="denies access", served=False)
 def site_incident_page_forbidden(scene: Scene) -> None:
     """A deployment turns a checked page from 200 to 403."""
     web, names = scene.machines("web names")
@@ -235,7 +235,7 @@ def site_incident_all_name_servers_down(scene: Scene) -> None:
         zone.machine.stop("authoritative")
 
 
-@setup(pages="SiteNobodyLooking", says="shop: the server now denies")
+@setup(pages="SiteCheckDown", says="shop fails: the server denies")
 def site_incident_paging_check_denied(scene: Scene) -> None:
     """The server behind a check with `page: true` begins to deny all requests."""
     web = scene.machine("web")

@@ -26,7 +26,7 @@ std::optional<std::string> OtherAddresses::Choose(std::vector<std::string> addre
 }
 
 void OtherAddresses::Record(const std::string& address, const CheckResult& result) {
-  if (Classify(result.outcome(), {.reached = true}) == Result::kFail)
+  if (Classify(result.own_check_outcome(), {.reached = true}) == Result::kFail)
     failures_[address] = std::min(failures_[address] + 1, kFailuresOfABrokenAddress);
   else
     failures_.erase(address);

@@ -34,7 +34,7 @@ ReportCard CardWithCauses(Grade grade, std::string title, std::string lead, cons
 bool AllOtherChecksTimeOut(const SiteSnapshot& site) {
   int others = 0;
   for (auto& check : site.checks) {
-    if (check.name == kPublicCheck || check.name == kProviderCheck || !check.last) continue;
+    if (IsBuiltInCheck(check.name) || !check.last) continue;
     if (OutcomeOf(check.last->reason) != PollOutcome::kSilent) return false;
     ++others;
   }

@@ -7,8 +7,7 @@
 void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& all) {
   name_ = options.name;
   pages_ = options.pages;
-  const bool is_built_in = name_ == kPublicCheck || name_ == kProviderCheck;
-  dependency_host_ = is_built_in || std::holds_alternative<PingCheck>(options.what) ? "" : HostOf(options);
+  dependency_host_ = IsBuiltInCheck(name_) || std::holds_alternative<PingCheck>(options.what) ? "" : HostOf(options);
   // The board holds the next result back while the poll of a silent resolver is running.
   const Duration held_back = all.resolvers.empty() ? Duration::zero() : all.longest_path();
   stale_after_ = std::max(HoldsFor(options.interval, options.timeout), options.interval + options.timeout + held_back);
@@ -38,7 +37,9 @@ void CheckTracker::SetResult(const CheckResult& result, Instant end, bool networ
 
 Tri CheckTracker::Up(Instant now) const {
   const CheckResult* last = last_.At(now);
-  const Result result = last == nullptr ? Result::kVoid : Classify(last->outcome(), {.reached = true});
+  if (last == nullptr) return {};
+  const Result result =
+      Classify(IsBuiltInCheck(name_) ? last->outcome() : last->own_check_outcome(), {.reached = true});
   return result == Result::kVoid ? Tri() : Tri(result == Result::kOk);
 }
 
@@ -46,8 +47,6 @@ std::vector<Found> CheckTracker::Causes(Instant now) const {
   if (spoiled_) return {{&kOwnNetworkFails}};
   const CheckResult* last = last_.At(now);
   if (last == nullptr) return {};
-  // A new denial may as well be a broken deployment.
-  if (last->forbidden() && passed_unix_seconds_) return {{&kNewlyDenied}};
   if (!last->passed()) return {{&CauseOf(last->reason)}};
   std::vector<Found> causes;
   for (auto& address : last->failing_addresses) causes.push_back({&kOtherAddressFails, address});

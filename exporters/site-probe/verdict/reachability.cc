@@ -57,13 +57,13 @@ void Reachability::Observe(const AnchorLook& look) {
 }
 
 Result Reachability::Observe(const CheckLook& look, Conditions conditions) {
+  if (!IsBuiltInCheck(look.check)) return ClassifyAt("", look.result.own_check_outcome(), conditions);
   const bool is_public = look.check == kPublicCheck;
   const PollOutcome outcome = is_public ? OutcomeAt(look.address, look.result) : look.result.outcome();
   if (IsIpv6(look.address) && outcome != PollOutcome::kSilent && outcome != PollOutcome::kLocalError)
     NoteIpv6Response();
   if (is_public && outcome == PollOutcome::kWorking && reached_sites_.insert(look.site).second) ++saved_revision_;
-  const bool uses_public_address = is_public || look.check == kProviderCheck;
-  return ClassifyAt(uses_public_address ? look.site : "", outcome, conditions);
+  return ClassifyAt(look.site, outcome, conditions);
 }
 
 Result Reachability::Observe(const PathLook& look, Conditions conditions) {

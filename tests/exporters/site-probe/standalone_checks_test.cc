@@ -73,18 +73,19 @@ TEST(StandaloneChecks, FailWithTheirZoneButNotWithTheResolver) {
   EXPECT_EQ(ValueOf(sites, 6, up), "");
 }
 
-TEST(StandaloneChecks, ADenialIsNewsOnlyAfterASuccess) {
-  Sites sites(OptionsOf(kChecks));
-  const auto deny = [&](double at, int status) {
-    SiteEvidence evidence = Check(at, kNoSite, "wiki", Reason::kDenied);
+TEST(StandaloneChecks, FailOnAWrongResponseWithoutAnEarlierSuccess) {
+  const std::tuple<Reason, int, const char*> cases[] = {
+      {Reason::kDenied, 401, "0"},   {Reason::kDenied, 403, "0"}, {Reason::kCertificateUntrusted, 0, "0"},
+      {Reason::kDnsRefused, 0, "0"}, {Reason::kDenied, 429, ""},  {Reason::kDenied, 511, ""}};
+  for (auto& [reason, status, up] : cases) {
+    Sites sites(OptionsOf(kChecks));
+    SiteEvidence evidence = Check(0, kNoSite, "wiki", reason);
     ResultIn(evidence).status = status;
+    ResultIn(evidence).by_ca_file = true;
     Step(sites, evidence);
-    return StateOfWiki(sites, at + 1);
-  };
-  EXPECT_EQ(deny(0, 403), "the server denies access to the exporter");
-  Step(sites, Check(5, kNoSite, "wiki"));
-  EXPECT_EQ(deny(10, 403), "the server now denies a request that it served before");
-  EXPECT_EQ(deny(15, 429), "the server denies access to the exporter");
+    EXPECT_EQ(ValueOf(sites, 1, R"(site_check_up{target_site="none",check="wiki"})"), up)
+        << ReasonName(reason) << status;
+  }
 }
 
 TEST(StandaloneChecks, ReportADeadAddressBesideOneThatServes) {
