@@ -15,6 +15,8 @@ namespace {
 
 constexpr std::size_t kMaxSites = 16, kMaxChecks = 2000, kMaxResolvers = 64, kMaxAnchors = 16;
 constexpr Duration kAnchorInterval = 2s, kAnchorTimeout = 1s;
+// The public URL is only slow after its timeout. A user's own check fails then, so it waits as long as clients do.
+constexpr Duration kPublicTimeout = 2s, kOwnCheckTimeout = 10s;
 
 // These label values have a meaning of their own, so no site or resolver may use them.
 const std::set<std::string> kReserved = {"all", "mixed", "foreign", "none"};
@@ -28,7 +30,7 @@ bool IsHostName(const std::string& text) {
 
 CheckOptions ReadPublic(Fields fields, const CheckDefaults& defaults) {
   const std::string url = fields.Required("url");
-  CheckOptions check{kPublicCheck, {}, defaults.interval, defaults.timeout};
+  CheckOptions check{kPublicCheck, {}, defaults.interval, defaults.public_timeout};
   const HttpCheck http = ReadHttpCheck(
       fields, url.empty() ? "" : ReadCheckedUrl(fields, "url", url, "https://example.org/health/ready"), defaults);
   if (!http.host_header.empty())
@@ -278,7 +280,8 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields) {
   Fields times = fields.Map("defaults");
   CheckDefaults defaults;
   defaults.interval = times.Time("interval", 5s, 1s, 1h);
-  defaults.timeout = times.Time("timeout", 2s, 50ms, 30s);
+  defaults.timeout = times.Time("timeout", kOwnCheckTimeout, 50ms, 30s);
+  defaults.public_timeout = times.Has("timeout") ? defaults.timeout : kPublicTimeout;
   defaults.ip_version = ReadIpVersion(times, 0);
   defaults.proxy = ReadProxy(fields);
   all.observer_site = fields.String("observer_site");

@@ -7,6 +7,7 @@ struct CheckDefaults {
   Duration interval{}, timeout{};
   std::optional<HttpProxy> proxy = std::nullopt;
   int ip_version = 0;
+  Duration public_timeout = {};
 };
 
 int ReadIpVersion(Fields& fields, int or_else);

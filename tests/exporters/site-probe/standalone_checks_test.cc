@@ -22,6 +22,15 @@ TEST(StandaloneChecks, NeedNoOtherKey) {
   EXPECT_EQ(groups->front().targets().size(), 2u);
 }
 
+TEST(StandaloneChecks, WaitLongerThanThePublicUrlUnlessATimeoutIsGiven) {
+  const std::string text =
+      std::string(kChecks) + "public: {url: 'https://shop.example/'}\nsites: [{name: home, addresses: 10.0.0.1}]\n";
+  EXPECT_GT(OptionsOf(text).checks.at(0).timeout, 3 * OptionsOf(text).path.timeout);
+  const SitesOptions given = OptionsOf(text + "defaults: {timeout: 3s}");
+  EXPECT_EQ(given.checks.at(0).timeout, 3s);
+  EXPECT_EQ(given.path.timeout, 3s);
+}
+
 TEST(StandaloneChecks, PassTheirLabelsOn) {
   Fields fields = Fields::FromText("c.yml", "checks: [{name: a, ping: 10.0.0.1, labels: {team: shop}}]");
   EXPECT_EQ(LoadSites(fields, {}).value().at(0).probes().at(0).labels,
