@@ -8,7 +8,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kFirst = 60s, kLast = 24min;  // a quarter more by chance: 30 min
-constexpr Duration kSeatsExhausted = 60s, kRateLimited = 10s;
+constexpr Duration kSeatsExhausted = 60s, kRateLimited = 10s, kLastWhileBusy = 4min;
 constexpr Duration kSeatLife = 30min;  // webserver.session.timeout
 constexpr std::size_t kMaxSeats = 12;  // of the 16 of webserver.api.max_sessions
 
@@ -36,15 +36,16 @@ void LoginPace::Failed(ApiState why, Instant now, double chance) {
   if (why == ApiState::kTimeout) TookASeat(now);
   // Such a login succeeds and takes a seat, so the count of failures in a row never grows.
   if (why == ApiState::kSessionRejected && std::exchange(session_rejected_, true)) failed_ = 10;
-  Duration wait = why == ApiState::kSeatsExhausted ? kSeatsExhausted
-                  : why == ApiState::kRateLimited  ? kRateLimited
-                                                   : std::min(kLast, kFirst * (1 << failed_));
-  bool of_ours = why != ApiState::kSeatsExhausted && why != ApiState::kRateLimited;
-  if (of_ours) failed_ = std::min(failed_ + 1, 10);
+  const Duration first_while_busy = why == ApiState::kSeatsExhausted ? kSeatsExhausted : kRateLimited;
+  const bool is_busy = why == ApiState::kSeatsExhausted || why == ApiState::kRateLimited;
+  int& failed = is_busy ? failed_while_busy_ : failed_;
+  const Duration wait = is_busy ? std::min(kLastWhileBusy, first_while_busy * (1 << failed))
+                                : std::min(kLast, kFirst * (1 << failed));
+  failed = std::min(failed + 1, 10);
   not_before_ = now + Longer(wait, chance);
 }
 
 void LoginPace::Renew() {
-  failed_ = 0;
+  failed_ = failed_while_busy_ = 0;
   not_before_ = Instant::min();
 }

@@ -10,7 +10,7 @@
 //   a wrong password, a second factor, no answer   after 60 s, then twice as long each time, to 30
 //                                                  min, each up to a quarter longer, by chance
 //   a new session that is rejected                 after 60 s, and from the second time on after 30 min
-//   all seats taken                                after 60 s, likewise longer by chance
+//   all seats taken                                after 60 s, then twice as long each time, to 5 min
 //   too many logins, of anybody                    after 10 s, likewise
 //   12 logins that took a seat within 30 min       when the first of them has run out: whatever it
 //                                                  is that loses our sessions, others keep seats
@@ -31,7 +31,7 @@ class LoginPace {
  private:
   void TookASeat(Instant now);
 
-  int failed_ = 0;  // in a row
+  int failed_ = 0, failed_while_busy_ = 0;  // in a row
   bool session_rejected_ = false;
   Instant not_before_ = Instant::min();
   std::deque<Instant> seats_;  // when those of the last half hour were taken, at most 12

@@ -40,14 +40,20 @@ TEST(LoginPace, AddsUpToAQuarterByChance) {
   EXPECT_EQ(Wait(pace, 0), 1800);  // half an hour at most
 }
 
-TEST(LoginPace, WaitsShorterForWhatIsNotOurFault) {
-  LoginPace pace;
-  for (int i = 0; i < 5; ++i) {
-    pace.Failed(ApiState::kSeatsExhausted, At(0), 0);
-    EXPECT_EQ(Wait(pace, 0), 60);
-    pace.Failed(ApiState::kRateLimited, At(0), 0);
-    EXPECT_EQ(Wait(pace, 0), 10);
-  }
+TEST(LoginPace, BacksOffFromABusyServer) {
+  const auto waits_after = [](ApiState why) {
+    LoginPace pace;
+    std::vector<double> waits;
+    for (int i = 0; i < 6; ++i) {
+      pace.Failed(why, At(0), 0);
+      waits.push_back(Wait(pace, 0));
+    }
+    pace.Failed(ApiState::kTimeout, At(0), 0);
+    EXPECT_EQ(Wait(pace, 0), 60) << "another failure starts its own count";
+    return waits;
+  };
+  EXPECT_EQ(waits_after(ApiState::kSeatsExhausted), (std::vector<double>{60, 120, 240, 240, 240, 240}));
+  EXPECT_EQ(waits_after(ApiState::kRateLimited), (std::vector<double>{10, 20, 40, 80, 160, 240}));
 }
 
 TEST(LoginPace, NeverTakesMoreThan12SeatsWithinTheirLife) {
