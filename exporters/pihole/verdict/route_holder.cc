@@ -13,7 +13,8 @@ constexpr double kStoppedAloneSeconds = 20;
 
 }  // namespace
 
-void RouteHolder::Observe(const std::string& pihole, const StateOfPihole& state_of, Service& route, const Now& now) {
+void RouteHolder::Observe(const std::string& pihole, bool holder_failed, const StateOfPihole& state_of, Service& route,
+                          const Now& now) {
   const bool confirmed = std::exchange(candidate_, pihole) == pihole;
   if (pihole.empty() || balanced_ || (!confirmed && pihole != route.last_holder())) {
     holder_.Forget();
@@ -26,7 +27,7 @@ void RouteHolder::Observe(const std::string& pihole, const StateOfPihole& state_
     return NoteTracking(state_of, route, now);
   }
   const std::optional<PiholeState> state = state_of(former);
-  const bool was_healthy = state == PiholeState::kOk || state == PiholeState::kApiDenied;
+  const bool was_healthy = !holder_failed && (state == PiholeState::kOk || state == PiholeState::kApiDenied);
   route.Failover({now.unix_seconds, former, pihole, was_healthy ? "switchover" : "failover", {}});
   abandoned_ = former;
   balanced_ = kBalancedChanges <= std::ranges::count_if(route.failovers(), [&](const FailoverFact& change) {

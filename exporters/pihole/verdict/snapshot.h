@@ -24,7 +24,9 @@ class RouteHolder {
  public:
   using StateOfPihole = std::function<std::optional<PiholeState>(const std::string&)>;
   // `pihole` is the one that responded at the address, or empty. A change is recorded in `route`.
-  void Observe(const std::string& pihole, const StateOfPihole& state_of, Service& route, const Now& now);
+  // `holder_failed` is whether the last holder has just had an outage, from which it may have recovered.
+  void Observe(const std::string& pihole, bool holder_failed, const StateOfPihole& state_of, Service& route,
+               const Now& now);
 
   // Empty if it is unknown. It is unknown for good behind a load balancer.
   std::string holder(Instant now) const { return holder_.At(now) != nullptr ? *holder_.Last() : ""; }

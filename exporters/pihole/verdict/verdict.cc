@@ -43,6 +43,12 @@ ServiceOptions OfAll(const PiholesOptions& all) {
   return ToServiceOptions(all, "all", "filtered DNS from any Pi-hole", "PiholesDown");
 }
 
+// systemd restarts a crashed FTL before two polls have confirmed that its shared address has moved.
+bool HasJustRecovered(const Service& service, const Now& now) {
+  return !service.outages().empty() &&
+         now.unix_seconds - service.outages().back().end_unix_seconds < Seconds(HoldsFor(kHolderInterval));
+}
+
 }  // namespace
 
 Piholes::Piholes(PiholesOptions options, std::string installation)
@@ -117,7 +123,9 @@ void Piholes::Step(const IdentityLook& look, const Now& now) {
     for (auto& [pihole, address] : look.same)
       if (address == name && piholes_.contains(pihole)) holders.push_back(pihole);
     const auto state_of = [&](const std::string& pihole) { return state(pihole, now.at); };
-    watched.route->Observe(holders.size() == 1 ? holders.front() : "", state_of, watched.service, now);
+    const Watched* last_holder = Find(watched.service.last_holder());
+    const bool holder_failed = last_holder != nullptr && HasJustRecovered(last_holder->service, now);
+    watched.route->Observe(holders.size() == 1 ? holders.front() : "", holder_failed, state_of, watched.service, now);
   }
 }
 

@@ -130,4 +130,18 @@ TEST(Identity, NeedsCountersThatRiseInTurn) {
   EXPECT_FALSE(AreOneServer({100, 102}, {101, {}}));
 }
 
+TEST(RouteHolder, AMoveAfterACrashIsAFailoverAlthoughThePiholeIsBack) {
+  Piholes piholes(
+      PiholesFrom("piholes: [{name: a, dns: 10.0.0.2}, {name: b, dns: 10.0.0.3}]\nroutes: {vip: 10.0.0.53}").value());
+  for (int at = 0; at <= 150; at += 5) {
+    const bool has_crashed = at >= 95 && at <= 105;
+    Feed(piholes, Dns(at, "a", has_crashed ? Each(ProbeOutcome::kConnectionRefused) : Outcomes()));
+    for (auto* name : {"b", "vip"}) Feed(piholes, Dns(at, name));
+    IdentityLook identity;
+    identity.same = {{at < 95 ? "a" : "b", "vip"}};
+    if (at % 30 == 0) Feed(piholes, {{"identity", At(at), At(at + 1)}, "", identity});
+  }
+  EXPECT_EQ(piholes.Snapshot(NowAt(152)).routes.at(0).service.failovers().at(0).kind, "failover");
+}
+
 }  // namespace routes_test
