@@ -411,22 +411,23 @@ RULES: list[Rule] = [
 
     alert(
         "SiteFailoverOverdue", P1, site=TARGET_SITE,
-        why="After an outage of all sites, the provider needs some time to notice that one is up.",
+        why="""
+            A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
+            notice that one is up.""",
         expr="""
             max by (target_site) (
               timestamp(site_failover_expected_timestamp_seconds)
               - true_time(site_failover_expected_timestamp_seconds)
             )
             > on () group_left () max(site_failover_overdue_objective_seconds)
+            unless on (target_site) site:up == 1
             unless on () max_over_time(site:all_down[5m:15s])""",
         summary="""
             {{ $labels.target_site }}: fails the DNS provider's check, and is still in DNS {{ $value |
             humanizeDuration }} after it should have left""" + PROVIDER_CAUSE,
         description="""
-            According to its own settings, the provider should have failed over. Its health check is disabled, is
-            inverted, or checks something else. {{ if printf "site:up:fresh{target_site=%q} == 1" $labels.target_site |
-            query }}The site itself serves users: leave them there, and compare provider_url with what the provider
-            checks.{{ else }}Fail over manually.{{ end }}""",
+            According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
+            or checks something else. Fail over manually.""",
         dashboard=FAILOVER,
         covered_by={"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster": ""}),
 
@@ -486,16 +487,15 @@ RULES: list[Rule] = [
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,
-        why="A new denial is aimed at one exporter if another one is still served.",
+        why="SiteVpnDown reports the check that tests a tunnel.",
         expr="""
             (
               max by (target_site, check, dependency) (site_dependency_up) == 0
               or max by (target_site, check) (site_check_up{check!~"public|provider"}) == 0
                 unless on (target_site, check) site_check_pages
               or max by (target_site, check) (site_check_cause_info{cause="address_fails"})
-              or max by (target_site, check) (site_check_cause_info{check!~"public|provider",cause="newly_denied"})
-                unless on (target_site, check) site_check_up
             )
+            unless on (target_site, check) site_check_cause_info{cause="tunnel_down"}
             unless on (target_site) site:up == 0""",
         summary=AT_SITE + """{{ $labels.check }} fails{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
@@ -580,8 +580,8 @@ RULES: list[Rule] = [
             "ha_cause_info{service='site',scope=%q}" $labels.scope | query }}: {{ with first . }}{{ if ne .Labels.who
             $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}""",
         description="""
-            An exporter runs, but its own network is down, no reference address responds, or the site rejects it. The
-            site may be healthy. The exporter's status page shows the reason.""",
+            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+            observed.""",
         dashboard=OVERVIEW),
 
     *no_exporter("Site", "site-probe", MARKER, "The sites are"),

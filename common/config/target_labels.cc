@@ -23,12 +23,16 @@ void ReadTargetLabels(Fields& parent, const std::vector<std::string_view>& own, 
   for (const std::string& name : fields.Keys()) {
     const std::string value = fields.String(name);
     if (for_prometheus && (name.starts_with("__") || name == "instance")) continue;
-    if (!IsTargetLabelName(name)) fields.Error(name, "not the name of a label (like team)");
-    if (name == "instance" || std::ranges::count(own, name) > 0)
-      fields.Error(name, "the exporter sets this label itself");
-    if (value.size() > kMaxTargetLabelBytes) fields.Error(name, "longer than 512 bytes");
     std::erase_if(labels, [&](auto& label) { return label.first == name; });
-    labels.emplace_back(name, value);
+    if (!IsTargetLabelName(name))
+      fields.Error(name, "not the name of a label (like team)");
+    else if (name == "instance" || std::ranges::count(own, name) > 0)
+      fields.Error(name, "the exporter sets this label itself");
+    else if (value.size() > kMaxTargetLabelBytes)
+      fields.Error(name, "longer than 512 bytes");
+    else if (labels.size() == kMaxTargetLabels)
+      parent.Error("labels", "more than 32");
+    else
+      labels.emplace_back(name, value);
   }
-  if (labels.size() > kMaxTargetLabels) parent.Error("labels", "more than 32");
 }

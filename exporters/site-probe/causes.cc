@@ -1,94 +1,155 @@
 #include "exporters/site-probe/causes.h"
 
+#include <map>
+#include <tuple>
+
+#include "common/guarded.h"
+
 const Cause kAddressFails{"address_fails", "this address fails, while another address of the site is up",
-                          "Remove this address from DNS, or repair the server behind it.", "SiteAddressDown"};
+                          "Remove this address from DNS, or repair the server behind it.", "SiteAddressDown",
+                          FaultLevel::kDanger};
 const Cause kSomeRequestsFail{"some_requests_fail", "some requests fail, and others are served",
-                              "Look for one broken server of several behind the load balancer.", "SiteRequestsFail"};
-const Cause kSlow{"slow", "responds, but slower than the timeout of the checks", "", "SiteSlow"};
+                              "Look for one broken server of several behind the load balancer.", "SiteRequestsFail",
+                              FaultLevel::kDanger};
+const Cause kSlow{"slow", "responds, but slower than the timeout of the checks", "", "SiteSlow", FaultLevel::kDefect};
 const Cause kNeverSeenFromInside{"never_seen_from_inside",
                                  "has never responded to this exporter, which runs inside it: many routers do not "
                                  "support hairpin NAT",
-                                 "Run an exporter outside of this site.", "SiteNobodyLooking"};
+                                 "Run an exporter outside of this site.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kNoIpv6{"no_ipv6", "has not responded, nor has any other IPv6 server: the exporter's host may lack IPv6",
-                    "Configure an anchor with an IPv6 address.", "SiteNobodyLooking"};
-const Cause kOnlyRedirects{
-    "only_redirects", "has only ever redirected: the target of the redirect may be the real public URL",
-    "Configure that URL under public, or follow the redirect with redirects: 1.", "SiteNobodyLooking"};
+                    "Configure an anchor with an IPv6 address.", "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kOnlyRedirects{"only_redirects",
+                           "has only ever redirected: the target of the redirect may be the real public URL",
+                           "Configure that URL under public, or follow the redirect with redirects: 1.",
+                           "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kBehindProxy{
     "behind_proxy",
     "does not respond to this exporter, while clients are served at another address: it may accept only a proxy",
-    "Allow requests from the exporter's address at the site.", "SiteNobodyLooking"};
+    "Allow requests from the exporter's address at the site.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kOtherAddressFails{"address_fails", "one address of its name fails, while another one serves", "",
-                               "SiteDependencyDown"};
+                               "SiteDependencyDown", FaultLevel::kDefect};
 const Cause kOwnNetworkFails{"own_network_fails", "no anchor responds either, so the exporter's own network has failed",
-                             "Check the network of the exporter's host.", "SiteNobodyLooking"};
+                             "Check the network of the exporter's host.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kNameServerKeepsFailedSite{
     "name_server_keeps_failed_site", "still returns a site that is down, unlike another name server of the zone",
-    "Update the zone on that name server, or stop it so that resolvers use the others.", "SiteClientsNotServed"};
-const Cause kNameServerLacksName{
-    "name_server_lacks_name", "has no address for the public name, unlike another name server of the zone",
-    "Update the zone on that name server, or stop it so that resolvers use the others.", "SiteClientsNotServed"};
+    "Update the zone on that name server, or stop it so that resolvers use the others.", "SiteClientsNotServed",
+    FaultLevel::kOutage};
+const Cause kNameServerLacksName{"name_server_lacks_name",
+                                 "has no address for the public name, unlike another name server of the zone",
+                                 "Update the zone on that name server, or stop it so that resolvers use the others.",
+                                 "SiteClientsNotServed", FaultLevel::kOutage};
 const Cause kNameServerDisagrees{"name_server_disagrees", "returns another site than another name server of the zone",
-                                 "Check the zone transfers to that name server.", "SiteResolverStale"};
+                                 "Check the zone transfers to that name server.", "SiteResolverStale",
+                                 FaultLevel::kDefect};
 const Cause kNameServerFails{"name_server_fails", "gives no usable response, unlike another name server of the zone",
                              "Check that this name server runs, has the zone, and admits the exporter.",
-                             "SiteResolverDown"};
+                             "SiteResolverDown", FaultLevel::kDefect};
 const Cause kAllNameServersFail{
     "name_server_fails", "gives no address for the public name, nor does any other listed name server of the zone",
     "Check the name servers before the caches expire: they may be down, lack the record, or reject the exporter.",
-    "SiteResolverDown"};
+    "SiteResolverDown", FaultLevel::kDefect};
+
+const Cause kActiveSiteDown{"site_down", "does not serve the clients that are sent to it", "", "SiteDown",
+                            FaultLevel::kOutage};
+const Cause kAllSitesDown{"site_down", "is down, like all other sites", "", "SitesDown", FaultLevel::kOutage};
+const Cause kFormerSiteDown{"former_site_down", "is down, and its clients have moved to another site", "", "SiteDown",
+                            FaultLevel::kDanger};
+const Cause kStandbyNotReady{"standby_not_ready", "fails the DNS provider's check, so DNS would not fail over to it",
+                             "", "SiteStandbyNotReady", FaultLevel::kDanger};
+const Cause kStateUnknown{"state_unknown", "its state is unknown", "", "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kFailoverIsOverdue{"failover_overdue", "is down, and the DNS provider has not removed it in time", "",
+                               "SiteFailoverOverdue", FaultLevel::kOutage};
+const Cause kProviderCheckFails{"provider_check_fails", "serves clients, but fails the DNS provider's check",
+                                "Compare provider_url with what the provider checks, and let the exporter request it.",
+                                "SiteNeedsAttention", FaultLevel::kDefect};
+const Cause kPagingCheckFails{"check_fails", "fails", "", "SiteCheckDown", FaultLevel::kOutage};
+const Cause kCheckIsUnknown{"check_unknown", "has no result", "", "SiteCheckUnknown", FaultLevel::kDefect};
+const Cause kCheckFailsOften{"check_fails_often", "some attempts fail while others pass", "", "SiteCheckFailsOften",
+                             FaultLevel::kDefect};
+const Cause kDependencyFails{"dependency_fails", "reports that a dependency is down", "", "SiteDependencyDown",
+                             FaultLevel::kDefect};
+const Cause kCertificateOverdue{"certificate_overdue", "a certificate is overdue for renewal", "",
+                                "SiteCertificateExpiring", FaultLevel::kDefect};
+const Cause kTunnelDown{"tunnel_down", "no traffic passes through the VPN tunnel", "", "SiteVpnDown",
+                        FaultLevel::kDefect};
+const Cause kTunnelsUnwatched{"tunnels_unwatched", "the state of the VPN tunnels is no longer updated", "",
+                              "SiteVpnUnwatched", FaultLevel::kDefect};
+const Cause kAnchorFails{"anchor_fails", "this anchor does not respond", "", "SiteAnchorDown", FaultLevel::kDefect};
+const Cause kTargetsSkipped{"targets_skipped", "a file is skipped wholly or in part, because it has errors",
+                            "Correct the file. The log names each error.", "SiteNeedsAttention", FaultLevel::kDefect};
 
 namespace {
 
 constexpr char kCheckRecord[] = "Check that the record still exists at your DNS provider.";
 constexpr char kAllowExporter[] = "Allow queries from this host at the resolver, or configure another resolver.";
 
-constexpr Cause kNameGone{"name_gone", "reports that the public name does not exist", kCheckRecord, "SiteUnreachable"};
+constexpr Cause kNameGone{"name_gone", "reports that the public name does not exist", kCheckRecord, "SiteUnreachable",
+                          FaultLevel::kOutage};
 constexpr Cause kNameWithoutAddress{"name_without_address", "has no address for the public name", kCheckRecord,
-                                    "SiteUnreachable"};
+                                    "SiteUnreachable", FaultLevel::kOutage};
 constexpr Cause kNameError{"name_error", "responds with an error to queries for the public name",
                            "Check that the name servers of the zone respond, and that its DNSSEC signatures are valid.",
-                           "SiteUnreachable"};
+                           "SiteUnreachable", FaultLevel::kOutage};
 constexpr Cause kWrongAddress{
     "name_leads_astray", "sends clients to an address that belongs to no site and does not serve them",
     "If that address is a proxy or CDN, check it and its way to the sites. Otherwise correct the record.",
-    "SiteUnreachable"};
-constexpr Cause kNameBlocked{"name_blocked", "blocks the public name", "Allow the name there.", "SiteClientsNotServed"};
-constexpr Cause kResolverTimesOut{"resolver_silent", "does not respond", "", "SiteResolverDown"};
+    "SiteUnreachable", FaultLevel::kOutage};
+constexpr Cause kNameBlocked{"name_blocked", "blocks the public name", "Allow the name there.", "SiteClientsNotServed",
+                             FaultLevel::kOutage};
+constexpr Cause kResolverTimesOut{"resolver_silent", "does not respond", "", "SiteResolverDown", FaultLevel::kDefect};
 constexpr Cause kResolverNeverResponded{"never_answered",
                                         "has never responded to this exporter, but may serve its own clients",
-                                        kAllowExporter, "SiteNobodyLooking"};
+                                        kAllowExporter, "SiteNobodyLooking", FaultLevel::kDanger};
 constexpr Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this exporter", kAllowExporter,
-                                 "SiteNobodyLooking"};
+                                 "SiteNobodyLooking", FaultLevel::kDanger};
 constexpr Cause kResolverDeniesAll{"resolver_denies_all", "has no address for any name",
-                                   "Check that resolver and its upstreams.", "SiteResolverDown"};
+                                   "Check that resolver and its upstreams.", "SiteClientsNotServed",
+                                   FaultLevel::kOutage};
 constexpr Cause kDestinationFails{"site_fails", "sends clients to a site that does not serve them", "",
-                                  "SiteUnreachable"};
-constexpr Cause kPrivateRecord{"name_leads_astray",
-                               "returns a private address from the public record, which belongs to no site",
-                               "Correct the record, and the DNS updater that wrote it.", "SiteUnreachable"};
+                                  "SiteUnreachable", FaultLevel::kOutage};
+constexpr Cause kPrivateRecord{
+    "name_leads_astray", "returns a private address from the public record, which belongs to no site",
+    "Correct the record, and the DNS updater that wrote it.", "SiteUnreachable", FaultLevel::kOutage};
 constexpr Cause kPrivateAddress{
     "path_unproven", "sends clients to a private address that belongs to no site and does not serve the exporter",
     "If the public record has that address, correct it. Otherwise run an exporter in that network.",
-    "SiteNobodyLooking"};
+    "SiteNobodyLooking", FaultLevel::kDanger};
+constexpr Cause kNoClientServed{"no_client_served", "does not serve its clients, nor does any other resolver", "",
+                                "SiteUnreachable", FaultLevel::kOutage};
+constexpr Cause kSomeClientsNotServed{"clients_not_served", "does not serve its clients", "", "SiteClientsNotServed",
+                                      FaultLevel::kOutage};
 constexpr Cause kPathUnproven{"path_unproven", "sends clients to an address that the exporter cannot verify", "",
-                              "SiteNobodyLooking"};
+                              "SiteNobodyLooking", FaultLevel::kDanger};
+
+// Returns a lasting copy of a cause and its text. Their number is bounded by that of the reasons and HTTP statuses.
+const Cause& Interned(const Cause& cause) {
+  using Key = std::tuple<std::string, std::string_view, FaultLevel>;
+  static auto* all = new Guarded<std::map<Key, Cause>>();
+  return *all->With([&](auto& causes) {
+    const auto [entry, is_new] = causes.try_emplace(Key(cause.is, cause.alert, cause.level), cause);
+    if (is_new) entry->second.is = std::get<std::string>(entry->first);
+    return &entry->second;
+  });
+}
 
 }  // namespace
 
-const Cause& CauseOf(Reason reason) {
-  static const auto* all = [] {
-    auto* causes = new std::vector<Cause>();
-    for (int i = 0; i <= static_cast<int>(Reason::kLocalError); ++i) {
-      const auto each = static_cast<Reason>(i);
-      causes->push_back({ReasonName(each), ReasonWords(each), "", each == Reason::kPassed ? "" : "SiteDown"});
-    }
-    Cause& clock = (*causes)[static_cast<std::size_t>(Reason::kClockWrong)];
-    clock.do_now = "Set the clock of the exporter's host.";
-    clock.runbook = "SiteNobodyLooking";
-    return causes;
-  }();
-  return (*all)[static_cast<std::size_t>(reason)];
+const Cause& CauseOf(Reason reason, int http_status) {
+  std::string words(ReasonWords(reason));
+  const bool is_about_status = reason == Reason::kStatus || reason == Reason::kDenied || reason == Reason::kRedirect;
+  if (is_about_status && http_status > 0) words += " (" + std::to_string(http_status) + ")";
+  const char* do_now = reason == Reason::kClockWrong ? "Set the clock of the exporter's host." : "";
+  return Interned({ReasonName(reason), words, do_now, "SiteDependencyDown", FaultLevel::kDefect});
+}
+
+const Cause& JudgedAs(const Cause& fault, const Cause& why) {
+  return Interned({why.name, why.is, why.do_now, fault.runbook, fault.level, fault.alert});
+}
+
+const Cause& JudgedForPath(const Cause& why, bool others_serve) {
+  if (!others_serve) return JudgedAs(kNoClientServed, why);
+  const bool clients_fall_back = &why == &kResolverTimesOut || &why == &kNameError;
+  return JudgedAs(clients_fall_back ? kResolverTimesOut : kSomeClientsNotServed, why);
 }
 
 const Cause* CauseOfPath(const PathLook& look, Result result, bool has_responded) {

@@ -4,19 +4,28 @@
 
 // The causes that the status page, ha_cause_info and the alerts report.
 
-// The cause for a site whose last request failed for this reason.
-const Cause& CauseOf(Reason reason);
+// Why a request failed. It has the level of a check that does not page.
+const Cause& CauseOf(Reason reason, int http_status = 0);
+// The harm of a failed request depends on where it fails. Returns `why` with the level and the alert of `fault`.
+const Cause& JudgedAs(const Cause& fault, const Cause& why);
+// Likewise for the result of CauseOfPath() for a path that is down.
+const Cause& JudgedForPath(const Cause& why, bool others_serve);
 
 // Why the clients of a resolver are not served, or not known to be. `result` is what the look's request proves, and
 // `has_responded` is whether the resolver has ever given a conclusive response. Null if the request passed.
 const Cause* CauseOfPath(const PathLook& look, Result result, bool has_responded);
 
 // For a site that is up.
-extern const Cause kAddressFails, kSomeRequestsFail, kSlow;
+extern const Cause kAddressFails, kSomeRequestsFail, kSlow, kStandbyNotReady, kProviderCheckFails;
+// For a site that is down.
+extern const Cause kActiveSiteDown, kAllSitesDown, kFormerSiteDown, kFailoverIsOverdue;
 // For a site whose state is unknown.
-extern const Cause kNeverSeenFromInside, kNoIpv6, kOnlyRedirects, kBehindProxy;
+extern const Cause kStateUnknown, kNeverSeenFromInside, kNoIpv6, kOnlyRedirects, kBehindProxy;
 // For a check.
-extern const Cause kOtherAddressFails, kOwnNetworkFails;
+extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kCheckFailsOften,
+    kDependencyFails, kCertificateOverdue;
+// For the exporter's other sources.
+extern const Cause kTunnelDown, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
 // For an authoritative name server that differs from another one.
 extern const Cause kNameServerKeepsFailedSite, kNameServerLacksName, kNameServerDisagrees, kNameServerFails;
 // For each authoritative name server, while caches or other servers still serve the clients.

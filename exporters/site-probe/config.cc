@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr std::size_t kMaxSites = 16, kMaxChecks = 2000, kMaxResolvers = 64, kMaxAnchors = 16;
+constexpr std::size_t kMaxSites = 16, kMaxResolvers = 64, kMaxAnchors = 16;
 constexpr Duration kAnchorInterval = 2s, kAnchorTimeout = 1s;
 // The public URL is only slow after its timeout. A user's own check fails then, so it waits as long as clients do.
 constexpr Duration kPublicTimeout = 2s, kOwnCheckTimeout = 10s;
@@ -275,7 +275,7 @@ bool SitesOptions::HasResolver(ResolverRole role) const {
   return std::any_of(resolvers.begin(), resolvers.end(), [&](auto& resolver) { return resolver.role == role; });
 }
 
-absl::StatusOr<SitesOptions> ReadSites(Fields& fields) {
+absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& before) {
   SitesOptions all;
   Fields times = fields.Map("defaults");
   CheckDefaults defaults;
@@ -288,11 +288,9 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields) {
   all.network = ReadNetwork(fields.Map("network"));
   all.policy = ReadPolicy(fields.Map("provider"));
   ReadCheckList(fields, defaults, all.checks);
-  ReadTargetFiles(fields, defaults, all.checks);
-  if (fields.Has("target_files") && all.checks.size() > kMaxChecks)
-    fields.Error("target_files", "more than 2000 checks");
   const bool has_sites = fields.Has("public") || fields.Has("sites") || fields.Has("resolvers");
   if (has_sites || (all.checks.empty() && !fields.Has("target_files"))) ReadPublicService(fields, all, defaults);
+  ReadTargetFiles(fields, defaults, before, all);
   ReadAnchors(fields, all, defaults.proxy);
   all.wireguard = ReadWireguard(fields.Map("wireguard"), all.sites);
   all.objectives = ReadObjectives(fields.Map("objectives"));

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -173,6 +174,12 @@ using SiteAddresses = std::vector<std::pair<std::string, std::vector<std::string
 // Returns the site that has this address or name, or an empty string.
 std::string SiteAt(const std::string& address, const SiteAddresses& sites);
 
+struct TargetFileState {
+  std::map<std::string, std::string> texts;         // The last text that could be parsed, by path.
+  std::map<std::string, std::string> first_errors;  // Of the files that were skipped wholly or in part, by path.
+  std::vector<std::string> notes;  // On labels that would change the meaning of a target in Prometheus.
+};
+
 struct SitesOptions {
   std::string observer_site;         // The site in which the exporter runs. Empty if it runs elsewhere.
   std::string record;                // The public name.
@@ -185,11 +192,12 @@ struct SitesOptions {
   WireguardOptions wireguard;
   NetworkPolicy network;
   SiteObjectives objectives;
+  TargetFileState target_files;
 
   SiteAddresses Addresses() const;
   Duration longest_path() const;  // The longest time that a DNS query and the following request may take.
   bool HasResolver(ResolverRole role) const;
 };
 
-// Reads the whole file and reports errors as Fields::Finish() does.
-absl::StatusOr<SitesOptions> ReadSites(Fields& fields);
+// Reads the whole file and reports errors as Fields::Finish() does. `before` is from the running configuration.
+absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& before = {});

@@ -3,6 +3,8 @@
 
 // Reads the checks of the configuration.
 
+inline constexpr std::size_t kMaxChecks = 2000;  // In each list.
+
 struct CheckDefaults {
   Duration interval{}, timeout{};
   std::optional<HttpProxy> proxy = std::nullopt;
@@ -23,4 +25,4 @@ CheckOptions ReadCheckTemplate(Fields& fields, const CheckDefaults& defaults);
 void ReadCheckLabels(Fields& fields, CheckOptions& check, bool for_prometheus = false);
 
 // Reads the key `target_files`, adds a check for each target in those files, and has them watched.
-void ReadTargetFiles(Fields& fields, const CheckDefaults& defaults, std::vector<CheckOptions>& checks);
+void ReadTargetFiles(Fields& fields, const CheckDefaults& defaults, const TargetFileState& before, SitesOptions& all);

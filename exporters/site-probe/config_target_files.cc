@@ -1,10 +1,13 @@
-// Turns the files of Prometheus' file_sd_configs into checks.
+// Turns the files of Prometheus' file_sd_configs into checks. Other programs write these files, so nothing in them is
+// an error of the configuration.
+#include <map>
 #include <set>
 
 #include "common/config/server.h"
 #include "common/config/watched_files.h"
 #include "common/net/net.h"
 #include "common/system/file.h"
+#include "common/text/strings.h"
 #include "exporters/site-probe/config_checks.h"
 
 namespace {
@@ -18,8 +21,11 @@ std::string AsPlainYaml(const std::string& file) {
   return text;
 }
 
-void SetCheckTarget(Fields& group, const std::string& target, CheckOptions& check) {
-  if (auto* http = std::get_if<HttpCheck>(&check.what)) {
+// Returns whether the target is usable.
+bool SetCheckTarget(Fields& group, const std::string& target, CheckOptions& check) {
+  if (target.empty()) {
+    group.Error("targets", "a target is empty");
+  } else if (auto* http = std::get_if<HttpCheck>(&check.what)) {
     // As in blackbox_exporter, the default scheme is http.
     const std::string url = target.find("://") == target.npos ? "http://" + target : target;
     http->url = ReadExactUrl(group, "targets", url, "https://example.org/health");
@@ -31,40 +37,112 @@ void SetCheckTarget(Fields& group, const std::string& target, CheckOptions& chec
     std::get<PingCheck>(check.what).host = ReadHost(group, "targets", target);
   }
   if (IsNumeric(HostOf(check))) check.ip_version = 0;
+  return !HostOf(check).empty();
 }
 
-absl::StatusOr<std::vector<CheckOptions>> ChecksOfFile(const std::string& path, const CheckOptions& pattern) {
-  const auto text = ReadFile(path, kMaxTargetFileBytes);
-  if (!text.ok()) return absl::InvalidArgumentError(path + ": " + std::string(text.status().message()));
-  Fields file = Fields::FromText(path, AsPlainYaml(*text), "groups");
-  std::vector<CheckOptions> checks;
-  for (Fields& group : file.Maps("groups")) {
-    CheckOptions labelled = pattern;
+// Adds the checks of one entry of `target_files`.
+class EntryReader {
+ public:
+  EntryReader(Fields& entry, const CheckDefaults& defaults, SitesOptions& all)
+      : entry_(entry), all_(all), pattern_(ReadCheckTemplate(entry, defaults)) {
+    pattern_.name = entry.String("prefix");
+    for (auto& check : all.checks) taken_names_.insert(check.name);
+    for (auto& site : all.sites)
+      for (auto& check : site.checks) taken_names_.insert(site.name + "/" + check.name);  // Its name under /probe.
+  }
+
+  // As in Prometheus, a file that cannot be parsed keeps its last targets, because it may be half written.
+  void AddFile(const std::string& path, const TargetFileState& before) {
+    const auto text = ReadFile(path, kMaxTargetFileBytes);
+    if (!text.ok()) ReportError(path, path + ": " + std::string(text.status().message()));
+    const bool is_parsed = text.ok() && AddText(path, *text);
+    if (!is_parsed && before.texts.contains(path)) AddText(path, before.texts.at(path));
+  }
+
+  void WarnOfIgnoredLabels() {
+    const bool may_be_other_kind = !entry_.Has("kind") && std::ranges::any_of(modules_, [](auto& module) {
+      return !module.empty() && module.find("http") == module.npos;
+    });
+    if (modules_.size() > 1 || may_be_other_kind)
+      Note(
+          "the labels module and __param_module are ignored, and all these targets get the same check: use one file "
+          "and one entry with its kind for each module");
+    if (has_parameters_) Note("the labels __param_* are ignored: set the keys of the check in this entry instead");
+  }
+
+ private:
+  // Returns whether the text could be parsed.
+  bool AddText(const std::string& path, const std::string& text) {
+    Fields file = Fields::FromText(path, AsPlainYaml(text), "groups");
+    std::vector<Fields> groups = file.Maps("groups");
+    for (Fields& group : groups) AddGroup(group);
+    const absl::Status read = file.Finish();
+    const std::string errors(read.message());
+    for (const std::string_view line : SplitWords(errors, "\n")) ReportError(path, std::string(line));
+    if (!read.ok() && groups.empty()) return false;
+    all_.target_files.texts[path] = text;
+    return true;
+  }
+
+  void AddGroup(Fields& group) {
+    CheckOptions labelled = pattern_;
     ReadCheckLabels(group, labelled, true);
-    for (const std::string& target : group.Strings("targets")) {
-      checks.push_back(labelled);
-      checks.back().name += target;
-      SetCheckTarget(group, target, checks.back());
+    Fields labels = group.Map("labels");
+    modules_.insert(labels.String("__param_module", labels.String("module")));
+    for (auto& name : labels.Keys())
+      if (name.starts_with("__param_") && name != "__param_module" && name != "__param_target") has_parameters_ = true;
+
+    const std::vector<std::string> masked = group.Strings("targets");
+    const std::vector<std::string> targets = group.ConfidentialStrings("targets");
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+      if (targets.at(i) != masked.at(i))
+        group.Error("targets", "a target with a password or token must stand under checks, because its name is shown");
+      else if (labels.String("__param_target", targets.at(i)) != targets.at(i))
+        labels.Error("__param_target", "relabelling is not supported: list this value under targets");
+      else
+        AddTarget(group, targets.at(i), labelled);
     }
   }
-  if (const absl::Status read = file.Finish(); !read.ok()) return read;
-  return checks;
-}
+
+  void AddTarget(Fields& group, const std::string& target, CheckOptions check) {
+    if (!targets_.insert(target).second) return;  // Generated files often repeat one.
+    check.name += target;
+    if (taken_names_.contains(check.name))
+      group.Error("targets", "there is another check '" + check.name + "': set prefix");
+    else if (all_.checks.size() >= kMaxChecks)
+      group.Error("targets", "more than 2000 checks");
+    else if (SetCheckTarget(group, target, check))
+      all_.checks.push_back(std::move(check));
+  }
+
+  void ReportError(const std::string& path, const std::string& error) {
+    entry_.Warn("files", "skipped: " + error);
+    all_.target_files.first_errors.try_emplace(path, error);
+  }
+
+  void Note(const std::string& note) {
+    entry_.Warn("files", note);
+    all_.target_files.notes.push_back(entry_.Strings("files").at(0) + ": " + note);
+  }
+
+  Fields& entry_;
+  SitesOptions& all_;
+  CheckOptions pattern_;
+  std::set<std::string> taken_names_ = {kPublicCheck, kProviderCheck};
+  std::set<std::string> targets_, modules_;
+  bool has_parameters_ = false;
+};
 
 }  // namespace
 
-void ReadTargetFiles(Fields& fields, const CheckDefaults& defaults, std::vector<CheckOptions>& checks) {
+void ReadTargetFiles(Fields& fields, const CheckDefaults& defaults, const TargetFileState& before, SitesOptions& all) {
   std::vector<Fields> entries = fields.Maps("target_files");
   std::vector<std::string> patterns;
   for (Fields& entry : entries)
     for (auto& pattern : entry.Strings("files")) patterns.push_back(pattern);
   WatchFiles(patterns);
 
-  std::set<std::string> names = {kPublicCheck, kProviderCheck};
-  for (auto& check : checks) names.insert(check.name);
   for (Fields& entry : entries) {
-    CheckOptions pattern = ReadCheckTemplate(entry, defaults);
-    pattern.name = entry.String("prefix");
     std::set<std::string> files;
     for (auto& wildcard : entry.Strings("files")) {
       const std::vector<std::string> matching = MatchingFiles(wildcard);
@@ -72,19 +150,8 @@ void ReadTargetFiles(Fields& fields, const CheckDefaults& defaults, std::vector<
       files.insert(matching.begin(), matching.end());
     }
     if (!entry.Has("files")) entry.Error("", "needs the key files");
-    std::set<std::string> targets;  // Generated files often repeat one.
-    for (auto& file : files) {
-      const auto found = ChecksOfFile(file, pattern);
-      if (!found.ok()) {
-        entry.Error("files", std::string(found.status().message()));
-        continue;
-      }
-      for (auto& check : *found) {
-        if (!targets.insert(check.name).second) continue;
-        if (!names.insert(check.name).second)
-          entry.Error("files", "there is another check '" + check.name + "': set prefix");
-        checks.push_back(check);
-      }
-    }
+    EntryReader reader(entry, defaults, all);
+    for (auto& file : files) reader.AddFile(file, before);
+    reader.WarnOfIgnoredLabels();
   }
 }

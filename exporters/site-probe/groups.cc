@@ -138,7 +138,11 @@ std::shared_ptr<SitesBoard> MakeBoard(const SitesOptions& options) {
 }  // namespace
 
 absl::StatusOr<std::vector<Group>> LoadSites(Fields& config, const std::vector<Group>& running) {
-  auto options = ReadSites(config);
+  TargetFileState before;
+  for (const Group& group : running)
+    if (const auto board = std::dynamic_pointer_cast<SitesBoard>(group.judge))
+      before = board->With([](const Sites& sites) { return sites.options().target_files; });
+  auto options = ReadSites(config, before);
   if (!options.ok()) return options.status();
   for (auto& site : options->sites) PreloadCas(site.checks);
   PreloadCas(options->checks);

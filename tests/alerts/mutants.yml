@@ -932,6 +932,7 @@
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
    old: "and on (target_site) site:up == 0", new: ""}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
+- {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) site:up == 1", new: ""}
 - {rule: SiteFailoverOverdue, name: where nothing works,
    old: "unless on () max_over_time(site:all_down[5m:15s])", new: ""}
 - {rule: SiteFailoverOverdue, name: no margin,

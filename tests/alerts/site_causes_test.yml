@@ -35,7 +35,7 @@ tests:
               summary: "ns4: still sends its clients to home"
       - {eval_time: 13m, alertname: SiteClientsNotServed}
 
-  - name: "SiteDependencyDown: quotes the cause; a dead address and a new denial count, unless another exporter is served"
+  - name: "SiteDependencyDown: it quotes the cause; an unknown check and that of a tunnel are quiet"
     interval: 15s
     input_series:
       - {series: 'site_check_up{target_site="none",check="zone",instance="x"}', values: 0x40}
@@ -44,11 +44,8 @@ tests:
       - {series: 'site_check_up{target_site="none",check="pool",instance="x"}', values: 1x40}
       - series: 'site_check_cause_info{target_site="none",check="pool",cause="address_fails",is="one address fails",address="10.0.0.2",instance="x"}'
         values: 1x40
-      - series: 'site_check_cause_info{target_site="none",check="page",cause="newly_denied",is="now denied",address="",instance="x"}'
-        values: 1x40
-      - series: 'site_check_cause_info{target_site="none",check="filter",cause="newly_denied",is="now denied",address="",instance="x"}'
-        values: 1x40
-      - {series: 'site_check_up{target_site="none",check="filter",instance="y"}', values: 1x40}
+      - {series: 'site_check_up{target_site="home",check="vpn",instance="x"}', values: 0x40}
+      - {series: 'site_check_cause_info{target_site="home",check="vpn",cause="tunnel_down",instance="x"}', values: 1x40}
       - series: 'site_check_cause_info{target_site="none",check="login",cause="denied",is="denied",address="",instance="x"}'
         values: 1x40
     alert_rule_test:
@@ -61,9 +58,6 @@ tests:
           - exp_labels: {target_site: none, check: pool, severity: warning, priority: P2, component: site, site: none}
             exp_annotations:
               summary: "pool fails: one address fails (10.0.0.2)"
-          - exp_labels: {target_site: none, check: page, severity: warning, priority: P2, component: site, site: none}
-            exp_annotations:
-              summary: "page fails: now denied"
 
   - name: "SiteRequestsFail: a crash loop fires; one long outage and many brief ones are quiet"
     interval: 15s

@@ -168,3 +168,12 @@ tests:
               summary: >-
                 all sites: some users were without the service for at least 6m 40s, longer than the objective
       - {eval_time: 65m, alertname: SiteRtoMissed}
+
+  - name: "SiteFailoverOverdue: quiet while the site serves its users"
+    interval: 15s
+    input_series:
+      - {series: 'site_failover_expected_timestamp_seconds{target_site="home",instance="x"}', values: 0x40}
+      - {series: 'site_failover_overdue_objective_seconds{instance="x"}', values: 30x40}
+      - {series: 'ha_service_up{service="site",scope="home",instance="x"}', values: 1x40}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: SiteFailoverOverdue}

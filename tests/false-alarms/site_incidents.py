@@ -220,6 +220,23 @@ def site_incident_only_site_expired(scene: Scene) -> None:
     add_site(web, certificate=authority.issue(web, [RECORD], expires_in_seconds=-3600))
 
 
+@setup(up=1, warns="SiteNeedsAttention", cause="provider_check_fails")
+def site_healthy_provider_url_closed(scene: Scene) -> None:
+    """The active site opens its health port only to the DNS provider, so the record rightly stays."""
+    sites = TwoSites(scene)
+    sites.config["sites"][0]["provider_url"] = f"http://{sites.home.address}:81/"
+    quick = {"provider": {"interval": "1s", "timeout": "1s"}, "objectives": {"failover_overdue": "1s"}}
+    scene.exporter.reload(sites.config | quick)
+
+
+@setup(seconds=30, quiet="SiteCheckDown SiteDependencyDown")
+def site_healthy_slow_page(scene: Scene) -> None:
+    """A page with a paging check takes three seconds."""
+    web = scene.machine("web")
+    add_site(web, "timeout tarpit 3s", "http-request tarpit deny_status 200")
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/", "page": True}]})
+
+
 @setup(seconds=30, up=1, quiet="SiteCheckUnknown")
 def site_healthy_login_required(scene: Scene) -> None:
     """Both sites respond with 401 by design."""
@@ -285,7 +302,7 @@ def site_incident_redirect_target_fails(scene: Scene) -> None:
     until("the check fails", lambda: scene.exporter.scrape().get("site_check_up", check="shop") == 0, 30)
 
 
-@setup(warns="SiteReloadFailed")
+@setup(warns="SiteNeedsAttention", cause="targets_skipped")
 def site_incident_target_file_broken(scene: Scene) -> None:
     """A generator fills an empty target file, and later writes a broken one. The check goes on."""
     web = scene.machine("web")

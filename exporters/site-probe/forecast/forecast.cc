@@ -80,7 +80,8 @@ class SiteChecklist {
     if (std::none_of(lost_in_use.begin(), lost_in_use.end(), [&](auto* site) { return IsLost(*site); })) return;
     CheckNameServersFollow();
     const std::vector<std::string> standbys = CheckStandbys();
-    list_.Assume("The standby can carry the load, and the DNS provider is still set up as at the last failover.");
+    list_.AssumeInGeneral(
+        "The standby can carry the load, and the DNS provider is still set up as at the last failover.");
     list_.Met(kQuickReboot, "A site that returns before DNS changes only shortens the outage.", kFromConfiguration);
     list_.ExpectFailover("DNS fails over to " + Joined(standbys) + " automatically.", TimeoutsSeconds());
   }

@@ -190,6 +190,16 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
   ExportFailovers(snapshot, out);
 }
 
+// The ticket quotes the service "site". Unrelated checks stay out of that, because they are not one alternating fault.
+void ExportOtherFaults(const std::vector<Found>& faults, Samples& out) {
+  constexpr std::size_t kMaxFaults = 20;  // Each check has series of its own.
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const bool is_for_ticket = faults.at(i).cause->alert == kTargetsSkipped.alert;
+    if (is_for_ticket || i < kMaxFaults)
+      ShowCauses(is_for_ticket ? "site" : "site_check", "checks", {faults.at(i)}, out);
+  }
+}
+
 }  // namespace
 
 void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
@@ -197,6 +207,7 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
   ExportAnchors(snapshot.anchors, out);
   if (snapshot.wireguard) ExportWireguard(*snapshot.wireguard, out);
   if (!snapshot.sites.empty()) ExportSites(snapshot, out);
+  ExportOtherFaults(snapshot.other_faults, out);
   // The checks come last, because a limit on the samples drops what is added last.
   for (auto& site : snapshot.sites)
     for (auto& check : site.checks) ExportCheck(site.name, check, out);

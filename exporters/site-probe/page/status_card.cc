@@ -48,8 +48,8 @@ std::string WhyDown(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   if (last && last->passed())
     why = name + " has responded again. The next polls show whether it has recovered.";
   else if (last)
-    why = "The request for " + snapshot.record + " fails at " + name + ": " + std::string(ReasonWords(last->reason)) +
-          ".";
+    why = "The request for " + snapshot.record + " fails at " + name + ": " +
+          std::string(CauseOf(last->reason, last->status).is) + ".";
   if (MayNeedCaFile(last)) why += std::string(" ") + kConfigureCaFile;
   if (AllOtherChecksTimeOut(site) && !snapshot.anchors.isolated.IsYes())
     why += " None of its other checks gets a response either, which suggests a power or network failure there.";
@@ -220,12 +220,11 @@ ReportCard OtherSiteDownCard(const std::vector<std::string>& down, const SitesSn
                   "Clients are not affected.",
                   {{"Why", WhySitesAreDown(snapshot)}, {"Clients", WhereClientsGo(snapshot)}},
                   "SiteStandbyNotReady"};
-  const std::optional<FailoverPhases>& last = snapshot.failovers.last;
   if (snapshot.several_sites_in_dns) {
     card.lead = "DNS sends some clients there, which have to retry.";
     card.rows.emplace_back("Do now", kRemoveAddress);
     card.runbook = "SiteDown";
-  } else if (last && last->first_failure && std::count(down.begin(), down.end(), last->from) > 0) {
+  } else if (std::ranges::any_of(down, [&](auto& site) { return snapshot.FailedOverFrom(site); })) {
     // The page refers to the same runbook as the alert that is still firing.
     card.lead = "Clients are served by " + snapshot.active_site() + " instead.";
     card.runbook = "SiteDown";
@@ -245,6 +244,10 @@ ReportCard ServiceUpCard(const SitesSnapshot& snapshot) {
   }
   if (const std::vector<Found> causes = snapshot.PathCauses(false); !causes.empty())
     return CardWithCauses(Grade::kWarn, is_up + ", but not through each resolver", lead, causes, "SiteResolverDown");
+  for (auto& site : snapshot.sites)
+    if (!site.causes.empty())
+      return CardWithCauses(Grade::kWarn, is_up + ", but the state of " + site.name + " is unknown", lead, site.causes,
+                            "SiteNobodyLooking");
   return {Grade::kGood, is_up, lead, {}, ""};
 }
 

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "common/forecast/next_failure.h"
+#include "common/verdict/words.h"
 #include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 
@@ -83,13 +84,32 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, co
     else if (CheckProblem(check, now))
       degraded.push_back(check.name);
   }
-  if (!failing.empty()) return {Grade::kDown, "Failing checks: " + Joined(failing), "", {}, "SiteDependencyDown"};
+  if (!failing.empty()) return {Grade::kWarn, "Failing checks: " + Joined(failing), "", {}, "SiteDependencyDown"};
   if (!unknown.empty()) {
     const std::string lead = isolated.IsYes() ? kIsolatedLead : "";
     return {Grade::kUnknown, "Checks without a result: " + Joined(unknown), lead, {}, "SiteCheckUnknown"};
   }
   if (!degraded.empty()) return {Grade::kWarn, "Checks that need attention: " + Joined(degraded), "", {}, ""};
   return {Grade::kGood, "All checks pass", "", {}, ""};
+}
+
+// Gives the card the grade of the worst fault, and names the faults that its headline leaves out.
+void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
+  constexpr std::size_t kMaxRows = 5;
+  const std::vector<Found>& faults = snapshot.other_faults;
+  if (card.grade == Grade::kDown) return;
+  const auto is_outage = [](const std::vector<Found>& causes) { return WorstLevel(causes) == FaultLevel::kOutage; };
+  if (!faults.empty() && (card.grade == Grade::kGood || card.runbook.empty() || is_outage(faults))) {
+    if (card.grade == Grade::kGood) card.title += ", but " + faults.at(0).who + " needs attention";
+    card.grade = GradeOf(true, WorstLevel(faults));
+    card.runbook = faults.at(0).cause->runbook;
+  }
+  if (std::ranges::any_of(snapshot.sites, is_outage, &SiteSnapshot::causes)) card.grade = Grade::kDown;
+  for (std::size_t i = 0; i < faults.size() && i < kMaxRows; ++i) {
+    const auto& [cause, who] = faults.at(i);
+    card.rows.emplace_back(who, Capitalised(std::string(cause->is)) + ".");
+    if (!cause->do_now.empty()) card.rows.emplace_back("Do now", cause->do_now);
+  }
 }
 
 Report SitesReport(const SitesSnapshot& snapshot) {
@@ -124,6 +144,10 @@ Report StatusReport(const SitesSnapshot& snapshot) {
     report.now = ChecksCard(snapshot.standalone_checks, snapshot.anchors.isolated, snapshot.now);
   else
     report = SitesReport(snapshot);
+  AddOtherFaults(snapshot, report.now);
+  ReportTable files{"Target files", {"Problem"}, {}, ""};
+  for (auto& message : snapshot.target_file_messages) files.rows.push_back({ReportCell{message}});
+  if (!files.rows.empty()) report.tables.push_back(std::move(files));
   ReportTable checks = CheckTable("Checks", snapshot.standalone_checks, snapshot.now);
   if (!checks.rows.empty()) report.tables.push_back(std::move(checks));
   return report;

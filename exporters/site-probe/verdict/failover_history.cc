@@ -58,6 +58,12 @@ void FailoverHistory::UpdateActiveSite(const SiteList& sites, const Routing& rou
   const std::map<std::string, int> votes = routing.Votes(sites, now.at);
   // If every resolver spreads its clients over several sites, none of them is the standby.
   if (votes.empty() && routing.LeadsToSeveralSites(now.at)) return all_clients.Hold("");
+  // If no resolver leads to a site, the last active one remains so, also after a restart.
+  const bool all_polled =
+      std::ranges::all_of(routing.resolvers(), [&](auto& each) { return each.Response(now.at) != nullptr; });
+  const SiteTracker* last_active = sites.Find(all_clients.last_holder());
+  if (votes.empty() && all_polled && all_clients.open_outage() && last_active != nullptr)
+    return all_clients.Hold(last_active->name());
   const std::optional<std::string> to = Winner(votes);
   if (!to || *to == all_clients.holder()) return;
   const std::string from = all_clients.last_holder();

@@ -108,7 +108,7 @@ const Cause* Reachability::Explain(const SiteSnapshot& site, bool served_by_prox
     if (discounted && outcome == PollOutcome::kLocalError) return &kNoIpv6;
     if (discounted && last->reason == Reason::kRedirect) return &kOnlyRedirects;
   }
-  return &CauseOf(last->reason);
+  return &CauseOf(last->reason, last->status);
 }
 
 JsonObject Reachability::Save() const {

@@ -129,15 +129,21 @@ struct SitesSnapshot {
   FailoverSnapshot failovers = {};
   AnchorsSnapshot anchors = {};
   std::optional<WireguardSnapshot> wireguard = {};
+  std::vector<Found> other_faults = {};  // Beside the causes of the sites, paths and name servers. The worst is first.
 
   // From the configuration.
   std::string record = {}, observer_site = {};
   SiteObjectives objectives = {};
   ProviderPolicy provider = {};
   Duration timeout = {};
+  std::vector<std::string> target_file_messages = {};
 
   const std::string& active_site() const { return all_clients.holder(); }
   const SiteSnapshot* FindSite(const std::string& name) const;
+  // Whether the last change of the record followed a failure of this site.
+  bool FailedOverFrom(const std::string& site) const {
+    return failovers.last && failovers.last->first_failure && failovers.last->from == site;
+  }
   // The names of the sites that are up, down or unknown.
   std::vector<std::string> SitesWith(Tri up) const;
   // The causes of the client paths that are down or unknown.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "exporters/site-probe/causes.h"
+#include "exporters/site-probe/verdict/levels.h"
 #include "exporters/site-probe/verdict/services.h"
 
 namespace {
@@ -167,7 +168,9 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
                          .observer_site = options_.observer_site,
                          .objectives = options_.objectives,
                          .provider = options_.policy,
-                         .timeout = options_.path.timeout};
+                         .timeout = options_.path.timeout,
+                         .target_file_messages = options_.target_files.notes};
+  for (auto& [path, error] : options_.target_files.first_errors) snapshot.target_file_messages.push_back(error);
   // Once the clients are affected, their own paths have the cause.
   if (snapshot.name_server_faults.empty() && snapshot.all_clients_up.IsYes())
     snapshot.name_server_faults = name_servers_.CommonFailure(routing_, now.at);
@@ -181,6 +184,7 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
   for (auto& resolver : routing_.resolvers()) snapshot.resolvers.push_back(resolver.Snapshot(now.at));
   if (!options_.wireguard.file.empty()) snapshot.wireguard = TunnelSnapshot(now);
   snapshot.mode = ModeOf(snapshot, sites_, routing_);
+  AssignLevels(options_, snapshot);
   return snapshot;
 }
 

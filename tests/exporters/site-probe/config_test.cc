@@ -168,10 +168,14 @@ class TargetFiles : public testing::Test {
   absl::StatusOr<SitesOptions> Read(const std::string& keys = "", const std::string& more = "") {
     Fields fields =
         Fields::FromText("c.yml", "target_files: [{files: ['" + folder_ / "*" + "'], " + keys + "}]\n" + more);
-    return ReadSites(fields);
+    auto options = ReadSites(fields, running_);
+    warnings_ = fields.Warnings();
+    return options;
   }
 
   TemporaryDirectory folder_;
+  TargetFileState running_;
+  std::string warnings_;
 };
 
 TEST_F(TargetFiles, AreYamlOrJsonAndBringTheirLabels) {
@@ -190,10 +194,70 @@ TEST_F(TargetFiles, AreYamlOrJsonAndBringTheirLabels) {
 TEST_F(TargetFiles, AnErrorNamesTheFile) {
   WriteText(folder_ / "a.yml", "- targets: [10.0.0.1]");
   EXPECT_EQ(Read("kind: ping").value().checks.at(0).name, "10.0.0.1");
-  EXPECT_THAT(Read("kind: tcp").status().message(), testing::HasSubstr("a.yml:1:12: targets"));
+  EXPECT_TRUE(Read("kind: tcp").value().checks.empty());
+  EXPECT_THAT(warnings_, testing::HasSubstr("a.yml:1:12: targets"));
   const std::string other = "checks: [{name: 10.0.0.1, ping: 10.0.0.1}]";
-  EXPECT_THAT(Read("kind: ping", other).status().message(), testing::HasSubstr("set prefix"));
+  EXPECT_EQ(Read("kind: ping", other).value().checks.size(), 1u);
+  EXPECT_THAT(warnings_, testing::HasSubstr("set prefix"));
   EXPECT_EQ(Read("kind: ping, prefix: 'p '", other).value().checks.at(1).name, "p 10.0.0.1");
+}
+
+TEST_F(TargetFiles, ABadEntryIsSkippedAndReported) {
+  for (const std::string group :
+       {"targets: ['http://b.example/?token=s3cret']", "targets: ['http://me:s3cret@b.example/']", "targets: ['']",
+        "targets: ['ftp://b.example']", "targets: [[b.example]]", "targets: [public]", "target: [b.example]",
+        "b.example", "{targets: ['blackbox:9115'], labels: {__param_target: b.example}}"}) {
+    SCOPED_TRACE(group);
+    WriteText(folder_ / "a.yml", "- " + group + "\n- targets: [a.example]");
+    const SitesOptions options = Read().value();
+    ASSERT_EQ(options.checks.size(), 1u);
+    EXPECT_EQ(options.checks[0].name, "a.example");
+    const std::string error = options.target_files.first_errors.at(folder_ / "a.yml");
+    EXPECT_THAT(error, testing::HasSubstr("a.yml:1:"));
+    EXPECT_THAT(error + warnings_, testing::Not(testing::HasSubstr("s3cret")));
+  }
+}
+
+TEST_F(TargetFiles, ATargetRunsWithoutItsBadLabels) {
+  WriteText(folder_ / "a.yml", "- {targets: [a.example], labels: {check: x, service.name: y, team: z}}");
+  EXPECT_EQ(Read().value().checks.at(0).labels, (TargetLabels{{"team", "z"}}));
+  EXPECT_THAT(warnings_, testing::HasSubstr("service.name"));
+}
+
+TEST_F(TargetFiles, ABrokenFileKeepsItsLastTargetsAndStopsNoOther) {
+  WriteText(folder_ / "a.yml", "- targets: [a.example]");
+  running_ = Read().value().target_files;
+  WriteText(folder_ / "b.yml", "- targets: [b.example]");
+  for (const std::string& text : {std::string("- {targets: ["), std::string(2 << 20, ' ')}) {
+    WriteText(folder_ / "a.yml", text);
+    EXPECT_EQ(Read().value().checks.size(), 2u);
+    running_ = Read().value().target_files;
+    EXPECT_EQ(running_.first_errors.size(), 1u);
+  }
+  running_ = {};
+  EXPECT_EQ(Read().value().checks.at(0).name, "b.example");
+}
+
+TEST_F(TargetFiles, TooManyTargetsLeaveTheFirstOnesRunning) {
+  std::string text = "- targets:\n";
+  for (int i = 0; i < 2001; ++i) text += "  - host" + std::to_string(i) + "\n";
+  WriteText(folder_ / "a.yml", text);
+  EXPECT_EQ(Read("kind: ping").value().checks.size(), 2000u);
+  EXPECT_THAT(warnings_, testing::HasSubstr("more than"));
+}
+
+TEST_F(TargetFiles, LabelsThatWouldChangeTheCheckAreNamed) {
+  const auto warns = [&](const std::string& first, const std::string& second, const std::string& keys = "") {
+    WriteText(folder_ / "a.yml",
+              "- {targets: [a], labels: {" + first + "}}\n- {targets: [b], labels: {" + second + "}}");
+    return !Read(keys).value().target_files.notes.empty();
+  };
+  EXPECT_TRUE(warns("module: http_2xx", "module: icmp"));
+  EXPECT_TRUE(warns("", "__param_module: http_401"));
+  EXPECT_TRUE(warns("module: icmp", "module: icmp"));
+  EXPECT_TRUE(warns("__param_hostname: shop", ""));
+  EXPECT_FALSE(warns("module: icmp", "module: icmp", "kind: ping"));
+  EXPECT_FALSE(warns("module: http_2xx", "module: http_2xx"));
 }
 
 TEST_F(TargetFiles, MayRelyOnRelabelling) {

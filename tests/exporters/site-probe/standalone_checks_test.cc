@@ -52,7 +52,8 @@ TEST(StandaloneChecks, AreReportedWithoutAnySeriesOfSites) {
   EXPECT_EQ(headline(6), "Failing checks: wiki");
   EXPECT_EQ(ValueOf(sites, 6, "site_check_up{target_site=\"none\",check=\"wiki\"}"), "0");
   EXPECT_NE(ValueOf(sites, 6, "site_down_objective_seconds"), "") << "the rules recognize the exporter by it";
-  for (auto* absent : {"\nha_", "site_mode"}) EXPECT_EQ(PageOf(sites, 6).find(absent), std::string::npos) << absent;
+  for (auto* absent : {"service=\"site\"", "site_mode"})
+    EXPECT_EQ(PageOf(sites, 6).find(absent), std::string::npos) << absent;
 }
 
 // The state of the check `wiki` on the status page, which its series must repeat.
