@@ -67,7 +67,7 @@ groups:
             or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait seconds for
             every name, or get no response. If every upstream is down, check the internet connection first.{{ end }}{{ range
             printf "group by (scope, is)
-            (ha_cause_info{service=~'dns|dns_route',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service=~'dns|dns_route',scope!='all',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "scope" }} {{ .Labels.scope
             }}: {{ .Labels.is }}.{{ end }}
           runbook_url: >-
@@ -99,10 +99,10 @@ groups:
             (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and time() -
             timestamp(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) < 90) == 1" $labels.pihole
             $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is)
+            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver. stopped:
             start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its network is
@@ -130,10 +130,10 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: new names do not resolve{{ range printf "group by (is)
+            {{ $labels.pihole }}: new names do not resolve{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
             "enabled".
@@ -144,11 +144,12 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A rate limit is meant to refuse a noisy client.
       - alert: PiholeDegraded
         expr: >-
           (
             min by (namespace, env, environment, team, pihole, reason) (
-              pihole_degraded and time() - timestamp(pihole_degraded) < 90
+              pihole_degraded{reason!="client_rate_limited"} and time() - timestamp(pihole_degraded) < 90
             ) == 1
           )
           unless on (namespace, env, environment, team, pihole) pihole:not_resolving
@@ -161,13 +162,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }}){{ range printf "group by (is)
+            {{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }}){{ range printf "group by (is,
+            who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
-          description: >-
-            queries_fail: some queries get SERVFAIL or time out. slow: responses take longer than the timeout of the probes.
-            local_name_fails: a local name does not resolve. probe_fails: another optional probe fails.
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+          description: The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDegraded.md{{ end }}
           dashboard_url: >-
@@ -227,61 +227,24 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Since when a setting has kept a Pi-hole from replacing another. Until the next sync that is normal, too.
-      - record: pihole:breaking_difference_since
-        expr: >-
-          (
-            pihole:breaking_difference_since
-            or (
-              (
-                0
-                * group by (namespace, env, environment, team, pihole, settings) (
-                  label_replace(
-                    label_replace(
-                      last_over_time(ha_difference_info{service="dns",effect="breaking",exported_service=""}[3m]),
-                      "pihole", "$1", "successor", "(.+)"
-                    ),
-                    "settings", "$1", "setting", "(.+)"
-                  )
-                )
-              )
-              + time()
-            )
-          )
-          and (
-            0
-            * group by (namespace, env, environment, team, pihole, settings) (
-              label_replace(
-                label_replace(
-                  last_over_time(ha_difference_info{service="dns",effect="breaking",exported_service=""}[3m]),
-                  "pihole", "$1", "successor", "(.+)"
-                ),
-                "settings", "$1", "setting", "(.+)"
-              )
-            )
-          )
-
       # The metric's label `component` is copied to `settings`, because the alert has a label of the same name.
       - alert: PiholeConfigDrift
         expr: >-
-          (
-            max by (namespace, env, environment, team, pihole, settings, reference) (
-              label_replace(
-                timestamp(pihole_config_drift_since_timestamp_seconds)
-                - (
-                  (
-                    pihole_config_drift_since_timestamp_seconds
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or pihole_config_drift_since_timestamp_seconds
-                ),
-                "settings", "$1", "component", "(.+)"
-              )
+          max by (namespace, env, environment, team, pihole, settings, reference) (
+            label_replace(
+              timestamp(pihole_config_drift_since_timestamp_seconds)
+              - (
+                (
+                  pihole_config_drift_since_timestamp_seconds
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or pihole_config_drift_since_timestamp_seconds
+              ),
+              "settings", "$1", "component", "(.+)"
             )
-            or on (namespace, env, environment, team, settings) time() - pihole:breaking_difference_since
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
@@ -293,15 +256,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: {{ $labels.settings }} {{ with $labels.reference }}have differed from those of {{ . }}{{
-            else }}has differed{{ end }} for {{ $value | humanizeDuration }}{{ with printf
-            "ha_difference_info{service='dns',effect='breaking',successor=%q,setting=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.pihole $labels.settings $labels.namespace $labels.env $labels.environment $labels.team | query }}, so it
-            cannot replace another Pi-hole: {{ first . | label "active_value" }} there, {{ first . | label "successor_value"
-            }} here{{ end }}
+            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
+            humanizeDuration }}{{ with printf
+            "ha_cause_info{cause='settings_differ',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
+            "who" }}{{ end }}
           description: >-
-            The Pi-holes do not filter alike: a sync did not run, or one of them was changed manually.
-            pihole_config_drift_items shows how many entries differ.
+            Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
+            difference under accept_differences.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
           dashboard_url: >-
@@ -309,7 +271,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
+      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve. An unknown Pi-hole is a ticket if its failure would
+      # be one.
       - alert: PiholeNobodyLooking
         expr: >-
           (
@@ -331,6 +294,14 @@ groups:
                   )
                 ),
                 "scope", "all", "", ""
+              )
+            )
+            unless on (namespace, env, environment, team, scope) (
+              ha_cause_level_info{service="dns",level="defect",exported_service=""}
+              and time() - timestamp(ha_cause_level_info) < 90
+              unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{alert="PiholeNobodyLooking",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
               )
             )
           )
@@ -358,13 +329,13 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
-            humanizeDuration }}{{ range printf "group by (is)
+            humanizeDuration }}{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
-            The exporter runs, but its network is down, or it has no file descriptors left. The Pi-holes may be healthy. The
-            exporter's status page shows the reason.
+            The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
+            observed.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -537,9 +508,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: pihole-2
-    interval: 15s
-    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: pihole:event_window_seconds = 3600.
       - record: pihole:last_outage_low_seconds
@@ -773,10 +741,10 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves names, but does not block{{ range printf "group by (is)
+            {{ $labels.pihole }}: resolves names, but does not block{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             Blocking is on, but names on its own lists get their real address: the gravity database cannot be read, is empty,
             or was updated and not loaded.
@@ -818,10 +786,10 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
-            down{{ end }}{{ range printf "group by (is)
+            down{{ end }}{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections and
             does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous requests to
@@ -874,7 +842,11 @@ groups:
           component: dns
           site: all
         annotations:
-          summary: "{{ $labels.pihole }}: its DNS engine has failed"
+          summary: >-
+            {{ $labels.pihole }}: its DNS engine has failed{{ range printf "group by (is, who)
+            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             FTL runs and its API responds, but it does not serve DNS: another process holds port 53, or a line in its
             configuration is wrong. If names still resolve there, that other process resolves them, with lists that are not
@@ -1001,10 +973,10 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ range printf "group by (is)
+            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ range printf "group by (is, who)
             (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ end
-            }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
             The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
             Configure the exporter with a name that is on its lists.
@@ -1175,15 +1147,6 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_cause_level_info{exported_service=~"dns|dns_route"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_difference_info
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_difference_info{exported_service=~"dns|dns_route"} and time() - timestamp(ha_difference_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -1352,9 +1352,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       - alert: ExporterInternalErrors
         expr: >-
           (
@@ -1447,6 +1444,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       - record: redis:node_run_ids
         expr: >-
           group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
@@ -1511,9 +1511,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       # The last change of master that each exporter reports, with its names. The next rule remembers them for an hour,
       # because the next change replaces them.
       - record: redis:change_timestamp_seconds
@@ -1849,6 +1846,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-4
+    interval: 15s
+    rules:
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low

@@ -636,7 +636,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # After an outage of all sites, the provider needs some time to notice that one is up.
+      # A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
+      # notice that one is up. An exporter inside a site cannot see whether users reach it. It counts only while no exporter
+      # outside has a result.
       - alert: SiteFailoverOverdue
         expr: >-
           (
@@ -655,6 +657,23 @@ groups:
             )
             > on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (site_failover_overdue_objective_seconds)
+          )
+          unless (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 1
           )
           unless on (namespace, env, environment, team)
             max_over_time((max by (namespace, env, environment, team) (site:up:fresh) == 0)[5m:15s])
@@ -677,10 +696,7 @@ groups:
             {{ first . | label "is" }}){{ end }}
           description: >-
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
-            or checks something else. {{ if printf "site:up:fresh{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q}
-            == 1" $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }}The site
-            itself serves users: leave them there, and compare provider_url with what the provider checks.{{ else }}Fail over
-            manually.{{ end }}
+            or checks something else. Fail over manually.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverOverdue.md{{ end }}
           dashboard_url: >-
@@ -904,8 +920,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A new denial is aimed at one exporter if another one is still served. An exporter inside a site cannot see whether
-      # users reach it. It counts only while no exporter outside has a result.
+      # SiteVpnDown reports the check that tests a tunnel. An exporter inside a site cannot see whether users reach it. It
+      # counts only while no exporter outside has a result.
       - alert: SiteDependencyDown
         expr: >-
           (
@@ -915,13 +931,8 @@ groups:
               unless on (namespace, env, environment, team, target_site, check) site_check_pages
             )
             or max by (namespace, env, environment, team, target_site, check) (site_check_cause_info{cause="address_fails"})
-            or (
-              max by (namespace, env, environment, team, target_site, check) (
-                site_check_cause_info{check!~"public|provider",cause="newly_denied"}
-              )
-              unless on (namespace, env, environment, team, target_site, check) site_check_up
-            )
           )
+          unless on (namespace, env, environment, team, target_site, check) site_check_cause_info{cause="tunnel_down"}
           unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
@@ -1121,8 +1132,8 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
             ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
-            An exporter runs, but its own network is down, no reference address responds, or the site rejects it. The site
-            may be healthy. The exporter's status page shows the reason.
+            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+            observed.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
           dashboard_url: >-

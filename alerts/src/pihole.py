@@ -1,6 +1,6 @@
 """The rules of alerts/pihole.yml."""
-from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed, last_outage,
-                    needs_attention, no_exporter, rto_missed)
+from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
+                    last_outage, needs_attention, no_exporter, rto_missed)
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
@@ -15,8 +15,8 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 MARKER = "pihole_drift_objective_seconds"
 
 # The causes that the exporter reports, for the end of a summary.
-CAUSE = '''{{ range printf "group by (is) (ha_cause_info{service=~'dns|dns_route',scope='%s'})" $labels.pihole | query
-    }}: {{ .Labels.is }}{{ end }}'''
+CAUSE = '''{{ range printf "group by (is, who) (ha_cause_info{service=~'dns|dns_route',scope='%s'})" $labels.pihole | query
+    }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}'''
 
 RULES: list[Rule] = [
     freshness("pihole"),
@@ -58,7 +58,7 @@ RULES: list[Rule] = [
             {{ if query "pihole:route_down" }}Its clients have no DNS, whatever the other Pi-holes do.{{ else
             }}Two or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait
             seconds for every name, or get no response. If every upstream is down, check the internet connection first.{{ end
-            }}{{ range query "group by (scope, is) (ha_cause_info{service=~'dns|dns_route'})" | sortByLabel "scope" }} {{
+            }}{{ range query "group by (scope, is) (ha_cause_info{service=~'dns|dns_route',scope!='all'})" | sortByLabel "scope" }} {{
             .Labels.scope }}: {{ .Labels.is }}.{{ end }}""",
         dashboard=OVERVIEW),
 
@@ -88,11 +88,13 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeDegraded", P2, for_="3m",
-        expr="min by (pihole, reason) (fresh(pihole_degraded)) == 1 unless on (pihole) pihole:not_resolving",
+        why="A rate limit is meant to refuse a noisy client.",
+        expr="""
+            min by (pihole, reason) (fresh(pihole_degraded{reason!="client_rate_limited"})) == 1
+            unless on (pihole) pihole:not_resolving""",
         summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + CAUSE,
         description="""
-            queries_fail: some queries get SERVFAIL or time out. slow: responses take longer than the timeout of the probes.
-            local_name_fails: a local name does not resolve. probe_fails: another optional probe fails.""",
+            The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.""",
         dashboard=HEALTH),
 
     alert(
@@ -167,7 +169,7 @@ RULES: list[Rule] = [
         "PiholeDnsEngineFailed", P2, for_="5m",
         why="This also fires if another process serves port 53 and blocks.",
         expr='max by (pihole) (pihole_blocking_state{state="failure"}) == 1',
-        summary="{{ $labels.pihole }}: its DNS engine has failed",
+        summary="{{ $labels.pihole }}: its DNS engine has failed" + CAUSE,
         description="""
             FTL runs and its API responds, but it does not serve DNS: another process holds port 53, or a line in its
             configuration is wrong. If names still resolve there, that other process resolves them, with lists that are
@@ -205,37 +207,22 @@ RULES: list[Rule] = [
             For two days at least one enabled list has failed to download. Pi-hole uses its old copy, or nothing.""",
         dashboard=HEALTH),
 
-    define(
-        "pihole:breaking_difference",
-        expr="""
-            0 * group by (pihole, settings) (label_replace(label_replace(
-              last_over_time(ha_difference_info{service="dns",effect="breaking"}[3m]),
-              "pihole", "$1", "successor", "(.+)"), "settings", "$1", "setting", "(.+)"))"""),
-    record(
-        "pihole:breaking_difference_since",
-        why="Since when a setting has kept a Pi-hole from replacing another. Until the next sync that is normal, too.",
-        expr="(pihole:breaking_difference_since or pihole:breaking_difference + time()) and pihole:breaking_difference"),
     alert(
         "PiholeConfigDrift", P2,
         why="""
             The metric's label `component` is copied to `settings`, because the alert has a label of the same name.""",
         expr="""
-            (
-              max by (pihole, settings, reference) (label_replace(
-                timestamp(pihole_config_drift_since_timestamp_seconds)
-                - true_time(pihole_config_drift_since_timestamp_seconds), "settings", "$1", "component", "(.+)"))
-              or on (settings) time() - pihole:breaking_difference_since
-            )
+            max by (pihole, settings, reference) (label_replace(
+              timestamp(pihole_config_drift_since_timestamp_seconds)
+              - true_time(pihole_config_drift_since_timestamp_seconds), "settings", "$1", "component", "(.+)"))
             > on () group_left () max(pihole_drift_objective_seconds)""",
         summary="""
-            {{ $labels.pihole }}: {{ $labels.settings }} {{ with $labels.reference }}have differed from those of {{ . }}{{ else
-            }}has differed{{ end }} for {{ $value | humanizeDuration }}{{ with printf
-            "ha_difference_info{service='dns',effect='breaking',successor=%q,setting=%q}" $labels.pihole $labels.settings | query
-            }}, so it cannot replace another Pi-hole: {{ first . | label "active_value" }} there, {{ first . | label
-            "successor_value" }} here{{ end }}""",
+            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
+            humanizeDuration }}{{ with printf "ha_cause_info{cause='settings_differ',scope=%q}" $labels.pihole | query
+            }}: {{ first . | label "who" }}{{ end }}""",
         description="""
-            The Pi-holes do not filter alike: a sync did not run, or one of them was changed manually.
-            pihole_config_drift_items shows how many entries differ.""",
+            Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
+            difference under accept_differences.""",
         dashboard=HEALTH),
 
     alert(
@@ -263,6 +250,10 @@ RULES: list[Rule] = [
             Configure the exporter with a name that is on its lists.""",
         dashboard=HEALTH),
 
+    define(
+        "pihole:only_defective",
+        why="An unknown Pi-hole is a ticket if its failure would be one.",
+        expr=f'fresh(ha_cause_level_info{{service="dns",level="defect"}}) unless on () {declared("PiholeNobodyLooking")}'),
     alert(
         "PiholeNobodyLooking", P1, for_="90s",
         why="PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
@@ -273,6 +264,7 @@ RULES: list[Rule] = [
               label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")
               or label_replace(max(pihole:dns_up:fresh), "scope", "all", "", "")
             )
+            unless on (scope) pihole:only_defective
             or max by (service, scope) (ha_look_interval_seconds{service="dns_route"})
             unless on (scope) label_replace(fresh(pihole_route_dns_up), "scope", "$1", "route", "(.+)")
             unless on (service, scope) fresh(ha_service_up{service="dns_route"})
@@ -281,8 +273,8 @@ RULES: list[Rule] = [
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
             humanizeDuration }}""" + CAUSE.replace("$labels.pihole", "$labels.scope"),
         description="""
-            The exporter runs, but its network is down, or it has no file descriptors left. The Pi-holes may be healthy.
-            The exporter's status page shows the reason.""",
+            The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
+            observed.""",
         dashboard=OVERVIEW),
 
     *no_exporter("Pihole", "pihole", MARKER, "The Pi-holes are"),

@@ -8,6 +8,7 @@ namespace {
 
 constexpr char kWaits[] = "wait for a timeout on each query before they try another Pi-hole.";
 constexpr char kAds[] = "get ads, trackers and malware.";
+constexpr char kNewAds[] = "may get new ads, trackers and malware.";
 constexpr char kUnaffected[] = "are not affected. Only statistics are missing.";
 constexpr char kFromCache[] = "get only the names that are in its cache.";
 constexpr char kMaybeUnaffected[] = "may not be affected.";
@@ -16,13 +17,20 @@ enum Row {
   kNoAdsListed,
   kAdsUnanswered,
   kAllNamesBlocked,
+  kNeverResponded,
   kRefusesExporter,  // Up to here, the state is unknown.
+  kClientLimited,
+  kFewSessionsLeft,
+  kListFails,
+  kListsOld,
+  kSettingsDiffer,
+  kApiPathFails,
+  kOtherServerResponds,
   kApiNeverReached,
   kApiClosed,
   kApiSilent,
   kApiDenied,
   kLowSpace,
-  kClientLimited,
   kProbeFails,
   kListsNotLoaded,
   kNetworkIgnored,
@@ -30,6 +38,7 @@ enum Row {
   kSlow,
   kQueriesFail,
   kTooManyQueries,
+  kQueriesRefused,
   kListsEmpty,
   kListsUnreadable,
   kGroupOff,
@@ -57,152 +66,200 @@ enum Row {
   kRows,
 };
 
-// The worst comes last.
+// The worst comes last. The fault of one Pi-hole is a defect, because clients use another one.
 constexpr PiholeCause kCauses[] = {
     {{"no_ads_listed", "it resolves names, but blocks none of the well-known ad domains, which may not be on its lists",
       "In the exporter's configuration, set the query of the probe 'blocked' to a name on its lists.",
-      "PiholeBlockingUnknown"},
+      "PiholeBlockingUnknown", FaultLevel::kDefect},
      kMaybeUnaffected},
     {{"ads_unanswered", "it resolves names, but its responses do not show whether it blocks ads",
       "In the exporter's configuration, set blocked_as of the probe 'blocked' to its blocking mode.",
-      "PiholeBlockingUnknown"},
+      "PiholeBlockingUnknown", FaultLevel::kDefect},
      kMaybeUnaffected},
     {{"all_names_blocked", "it blocks every name that the exporter queries",
       "In the exporter's configuration, set the query of the probe 'resolve' to a name that it allows.",
-      "PiholeNobodyLooking"},
+      "PiholeNobodyLooking", FaultLevel::kDefect, "PiholeNeedsAttention"},
+     kMaybeUnaffected},
+    {{"never_responded", "its DNS server has never responded to the exporter, although its API reports that it is up",
+      "Check that dns.listeningMode and dns.interface include this network, and that no firewall blocks port 53.",
+      "PiholeNobodyLooking", FaultLevel::kDefect, "PiholeNeedsAttention"},
      kMaybeUnaffected},
     {{"refuses_exporter", "it refuses the exporter's queries, but may serve other clients",
-      "Allow queries from the exporter's address, or raise dns.rateLimit.", "PiholeNobodyLooking"},
+      "Allow queries from the exporter's address, or raise dns.rateLimit.", "PiholeNobodyLooking", FaultLevel::kDefect,
+      "PiholeNeedsAttention"},
+     kMaybeUnaffected},
+    {{"client_rate_limited", "it refuses the queries of a client that exceeds dns.rateLimit",
+      "Find out why that client sends so many queries. If it forwards for others, list it under the key routers.",
+      "PiholeDegraded", FaultLevel::kNote},
+     "are served, except for that one."},
+    {{"few_sessions_left", "most of its API sessions are in use", "Find the client that logs in again and again.",
+      "PiholeSeatsLow", FaultLevel::kDefect},
+     "are not affected."},
+    {{"list_fails", "one of its lists cannot be downloaded",
+      "Run pihole -g on that Pi-hole, and replace a list that is gone.", "PiholeListFailing", FaultLevel::kDefect},
+     kNewAds},
+    {{"lists_old", "its lists have not been updated in time", "Run pihole -g on that Pi-hole.", "PiholeGravityStale",
+      FaultLevel::kDefect},
+     kNewAds},
+    {{"settings_differ", "it differs from the reference",
+      "Run the sync, or list an intended difference under accept_differences.", "PiholeConfigDrift",
+      FaultLevel::kDefect},
+     "may get other responses than from the reference."},
+    {{"api_path_fails", "its warnings or settings cannot be read", "Check FTL.log, and any proxy in front of its API.",
+      "PiholeApiDead", FaultLevel::kDefect},
+     kUnaffected},
+    {{"other_server_responds", "its DNS engine has failed, and another program responds in its place",
+      "Find out which program holds its port 53.", "PiholeDnsEngineFailed", FaultLevel::kDefect},
      kMaybeUnaffected},
     {{"api_never_reached", "its API was never reached",
-      "Check that the port in its URL matches its setting webserver.port.", "PiholeApiDead"},
+      "Check that the port in its URL matches its setting webserver.port.", "PiholeApiDead", FaultLevel::kDefect},
      kUnaffected},
     {{"api_closed", "its API refuses connections",
       "Check whether its web server still listens on that port (webserver.port), then restart pihole-FTL.",
-      "PiholeApiDead"},
+      "PiholeApiDead", FaultLevel::kDefect},
      kUnaffected},
     {{"api_silent", "its API does not respond in time",
-      "If the API is only slow, raise api.timeout. If its web server hangs, restart pihole-FTL.", "PiholeApiDead"},
+      "If the API is only slow, raise api.timeout. If its web server hangs, restart pihole-FTL.", "PiholeApiDead",
+      FaultLevel::kDefect},
      kUnaffected},
     {{"api_denied", "its API rejects the exporter",
       "Correct its URL, password or certificate in the exporter's configuration, or free an API session.",
-      "PiholeApiDenied"},
+      "PiholeApiDenied", FaultLevel::kDefect},
      kUnaffected},
     {{"low_space", "it warns that its disk or its shared memory is nearly full",
-      "Free some space, then dismiss the message on its diagnosis page.", "PiholeDegraded"},
+      "Free some space, then dismiss the message on its diagnosis page.", "PiholeDegraded", FaultLevel::kDefect},
      "are not affected yet."},
-    {{"client_rate_limited", "it refuses the queries of a client that exceeds dns.rateLimit",
-      "Find out why that client sends so many queries. If it forwards for others, list it under the key routers.",
-      "PiholeDegraded"},
-     "are served, except for that one."},
     {{"probe_fails", "an optional probe keeps failing",
-      "Check whether that name still exists and whether the probe expects the right response.", "PiholeDegraded"},
+      "Check whether that name still exists and whether the probe expects the right response.", "PiholeDegraded",
+      FaultLevel::kDefect},
      "may not be able to resolve that name."},
     {{"lists_not_loaded",
       "some of its lists were never downloaded, or it has far fewer names than a Pi-hole with the same lists",
-      "Run pihole -g on that Pi-hole, and after each sync.", "PiholeDegraded"},
+      "Run pihole -g on that Pi-hole, and after each sync.", "PiholeDegraded", FaultLevel::kDefect},
      "get the ads, trackers and malware of those lists."},
     {{"network_ignored", "it has ignored a client in another private network",
       "If it should serve that network, change dns.listeningMode. Then dismiss the message on its diagnosis page.",
-      "PiholeDegraded"},
+      "PiholeDegraded", FaultLevel::kDefect},
      "in that network get no response."},
     {{"local_name_fails", "it resolves public names, but not a local one",
       "Check its local DNS records (dns.hosts), its conditional forwarding (dns.revServers) and the last sync.",
-      "PiholeDegraded"},
+      "PiholeDegraded", FaultLevel::kDefect},
      "cannot reach local hosts by name."},
     {{"slow", "it resolves new names more slowly than the timeout of the probes",
-      "Check the load on the internet connection, on its upstreams and on the Pi-hole itself.", "PiholeDegraded"},
+      "Check the load on the internet connection, on its upstreams and on the Pi-hole itself.", "PiholeDegraded",
+      FaultLevel::kDefect},
      "wait seconds for each name that is not cached."},
     {{"queries_fail", "some queries fail while others succeed",
       "Check each upstream, the internet connection for packet loss, and pihole.log for DNSSEC errors.",
-      "PiholeDegraded"},
+      "PiholeDegraded", FaultLevel::kDefect},
      "get sporadic errors."},
     {{"too_many_queries", "it keeps refusing queries because too many wait for an upstream",
-      "Check its upstreams, and whether conditional forwarding forms a loop with the router.", "PiholeDegraded"},
+      "Check its upstreams, and whether conditional forwarding forms a loop with the router.", "PiholeDegraded",
+      FaultLevel::kDefect},
      "get sporadic errors."},
-    {{"lists_empty", "its lists are empty", "Run pihole -g on that Pi-hole.", "PiholeFilteringBroken"}, kAds},
+    {{"queries_refused", "it keeps refusing the queries of the exporter or a router, and serves them in between",
+      "Raise dns.rateLimit.count. All clients behind one router or container NAT share that limit.", "PiholeDegraded",
+      FaultLevel::kDefect},
+     "get errors if they share that address."},
+    {{"lists_empty", "its lists are empty", "Run pihole -g on that Pi-hole.", "PiholeFilteringBroken",
+      FaultLevel::kDefect},
+     kAds},
     {{"lists_unreadable", "it cannot read its lists", "Check its disk and gravity.db, then run pihole -g.",
-      "PiholeGravityUnreadable"},
+      "PiholeGravityUnreadable", FaultLevel::kDefect},
      kAds},
     {{"default_group_off", "its group Default is disabled",
-      "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken"},
+      "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"not_blocking", "it resolves names, but does not block ads", "Run pihole reloadlists on that Pi-hole.",
-      "PiholeFilteringBroken"},
+      "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
-      "PiholeBlockingOff"},
+      "PiholeBlockingOff", FaultLevel::kDefect},
      kAds},
     {{"upstream_refuses", "its upstream refuses its queries",
-      "Allow the Pi-hole's address in the upstream's access list, or configure another upstream.",
-      "PiholeUpstreamDead"},
+      "Allow the Pi-hole's address in the upstream's access list, or configure another upstream.", "PiholeUpstreamDead",
+      FaultLevel::kDefect},
      kFromCache},
     {{"upstream_fails", "new names fail with SERVFAIL",
       "Either its upstream fails, or its own DNSSEC validation does, often because its clock is wrong. Check its clock "
       "and pihole.log, then the upstream.",
-      "PiholeUpstreamDead"},
+      "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"same_address", "its upstream returns the same address for every name, as some routers do when they are offline",
       "Check the internet connection. If a probe expects a certain address, check that record instead.",
-      "PiholeUpstreamDead"},
+      "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"wrong_answer", "a name that must resolve gets no valid address",
       "Check whether the probe's name still exists, and whether a local record or the upstream hides it.",
-      "PiholeUpstreamDead"},
+      "PiholeUpstreamDead", FaultLevel::kDefect},
      "may not be able to resolve other names either."},
     {{"upstream_silent", "its upstream does not respond", "Check the upstream, or configure another one.",
-      "PiholeUpstreamDead"},
+      "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"fails_often", "it fails again and again, with short successes in between",
-      "Check whether pihole-FTL keeps restarting, then its upstreams and the network for packet loss.", "PiholeDown"},
+      "Check whether pihole-FTL keeps restarting, then its upstreams and the network for packet loss.", "PiholeDown",
+      FaultLevel::kDefect},
      "get frequent errors."},
     {{"blocks_everything", "it blocks well-known names that it used to resolve",
-      "Run pihole -q google.com to find the list or regular expression that matches, and disable it.", "PiholeDown"},
+      "Run pihole -q google.com to find the list or regular expression that matches, and disable it.", "PiholeDown",
+      FaultLevel::kDefect},
      "have no DNS."},
     {{"router_rate_limited", "it refuses all queries of the router, which exceeds dns.rateLimit",
       "Raise dns.rateLimit.count, or set it to 0. Then look for a forwarding loop or a noisy client behind the router.",
-      "PiholeDown"},
+      "PiholeDown", FaultLevel::kDefect},
      "get no DNS from it through that router."},
     {{"ignores_network", "its DNS server does not respond, and it warns that it ignores another network",
-      "If the exporter and your clients are in that network, change dns.listeningMode.", "PiholeDown"},
+      "If the exporter and your clients are in that network, change dns.listeningMode.", "PiholeDown",
+      FaultLevel::kDefect},
      kWaits},
     {{"dns_engine_dead", "its DNS server does not respond, although its API does",
       "It may ignore this network (dns.listeningMode), a firewall may block port 53, or another process may hold that "
       "port. Its diagnosis page reports an ignored network and a port conflict.",
-      "PiholeDnsEngineFailed"},
+      "PiholeDnsEngineFailed", FaultLevel::kDefect, "PiholeDown"},
      kWaits},
     {{"hung", "it accepts connections, but never responds",
-      "Kill pihole-FTL on that Pi-hole. systemd then restarts it.", "PiholeDown"},
+      "Kill pihole-FTL on that Pi-hole. systemd then restarts it.", "PiholeDown", FaultLevel::kDefect},
      kWaits},
-    {{"stopped", "it refuses connections: pihole-FTL is not running", "Start pihole-FTL on that Pi-hole.",
-      "PiholeDown"},
+    {{"stopped", "it refuses connections: pihole-FTL is not running", "Start pihole-FTL on that Pi-hole.", "PiholeDown",
+      FaultLevel::kDefect},
      kWaits},
     {{"not_found", "it is unreachable: its name does not resolve, or there is no route to it",
-      "Check its address in the exporter's configuration, then its network.", "PiholeDown"},
+      "Check its address in the exporter's configuration, then its network.", "PiholeDown", FaultLevel::kDefect},
      kWaits},
-    {{"host_down", "its machine does not respond", "Check its power and its network.", "PiholeDown"}, kWaits},
+    {{"host_down", "its machine does not respond", "Check its power and its network.", "PiholeDown",
+      FaultLevel::kDefect},
+     kWaits},
     {{"dns_fails", "it returns an error for every query",
-      "Check which program listens on its port 53, and read its log.", "PiholeDown"},
+      "Check which program listens on its port 53, and read its log.", "PiholeDown", FaultLevel::kDefect},
      kWaits},
     {{"dns_dead", "its DNS server does not respond",
       "Check that pihole-FTL runs, that dns.listeningMode includes this network, and that no firewall blocks port 53.",
-      "PiholeDown"},
+      "PiholeDown", FaultLevel::kDefect},
      kWaits},
     {{"route_not_blocking", "this address resolves names, but does not block ads",
-      "Check the Pi-hole that holds it, and whether another resolver responds there.", "PiholeFilteringBroken"},
+      "Check the Pi-hole that holds it, and whether another resolver responds there.", "PiholeFilteringBroken",
+      FaultLevel::kDefect},
      kAds},
     {{"route_without_pihole", "this address does not resolve names, and no Pi-hole does", "Repair one of the Pi-holes.",
-      "PiholesDown"},
+      "PiholesDown", FaultLevel::kOutage},
      "have no DNS."},
     {{"route_astray", "this address does not resolve names, although a Pi-hole does",
       "Find out which machine holds it. If that Pi-hole has failed, stop keepalived there. If none holds it, start "
       "keepalived. Otherwise check that dns.listeningMode includes the address.",
-      "PiholesDown"},
+      "PiholesDown", FaultLevel::kOutage},
      "have no DNS."},
 };
 static_assert(std::size(kCauses) == kRows);
 
+constexpr Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown",
+                       FaultLevel::kOutage};
+constexpr Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names", "", "PiholesDown",
+                             FaultLevel::kDanger};
+constexpr Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "",
+                                 "PiholeNobodyLooking", FaultLevel::kDanger};
+
 Row OfUnknown(const CauseFacts& f) {
+  if (f.degradation.queries_refused) return kQueriesRefused;
   if (f.refuses_us) return kRefusesExporter;
   if (!f.known.resolve) return kRows;
   if (f.known.resolve != ProbeOutcome::kPassed) return kAllNamesBlocked;
@@ -227,6 +284,7 @@ Row OfUpstream(const CauseFacts& f) {
 }
 
 Row OfDegradation(const Degradation& degradation) {
+  if (degradation.queries_refused) return kQueriesRefused;
   if (degradation.too_many_queries) return kTooManyQueries;
   if (degradation.queries_fail) return kQueriesFail;
   if (degradation.slow) return kSlow;
@@ -234,8 +292,8 @@ Row OfDegradation(const Degradation& degradation) {
   if (!degradation.ignored_clients.empty()) return kNetworkIgnored;
   if (degradation.lists_not_loaded) return kListsNotLoaded;
   if (!degradation.other_names.empty()) return kProbeFails;
-  if (!degradation.limited_clients.empty()) return kClientLimited;
-  return degradation.low_space ? kLowSpace : kRows;
+  if (degradation.low_space) return kLowSpace;
+  return degradation.limited_clients.empty() ? kRows : kClientLimited;
 }
 
 Row OfApi(const CauseFacts& f) {
@@ -265,6 +323,7 @@ Row RowOf(const CauseFacts& f) {
     case PiholeState::kUpstreamDead:
       return OfUpstream(f);
     case PiholeState::kDnsDeadApiAlive:
+      if (f.never_responded) return kNeverResponded;
       return f.degradation.ignored_clients.empty() ? kEngineDead : kIgnoresExporter;
     case PiholeState::kHung:
       return kHung;
@@ -319,6 +378,25 @@ const PiholeCause* CauseOf(const std::vector<ProbeOptions>& probes, const std::v
     return nullptr;
   }
   return CauseOf(facts);
+}
+
+Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep) {
+  if (diagnosis.cause != nullptr && diagnosis.cause->level != FaultLevel::kNote) return diagnosis;
+  if (upkeep.engine_failed) return {&kCauses[kOtherServerResponds]};
+  if (upkeep.api_path_fails) return {&kCauses[kApiPathFails]};
+  if (!upkeep.drift.empty()) return {.cause = &kCauses[kSettingsDiffer], .subjects = upkeep.drift};
+  if (upkeep.lists_old) return {&kCauses[kListsOld]};
+  if (upkeep.list_fails) return {&kCauses[kListFails]};
+  if (upkeep.few_sessions_left) return {&kCauses[kFewSessionsLeft]};
+  return diagnosis;
+}
+
+const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes) {
+  if (routes.no > 0 || (piholes.no > 0 && piholes.yes == 0)) return &kNoDns;
+  if (piholes.no > 1) return &kSeveralDown;
+  // An unknown state pages only where a failure would.
+  const bool may_be_down = routes.unknown > 0 || piholes.yes == 0 || piholes.no + piholes.unknown > 1;
+  return may_be_down ? &kOutageUnnoticed : nullptr;
 }
 
 Diagnosis DiagnoseRoute(Diagnosis as_pihole, std::optional<PiholeState> state, Tri resolves, bool a_pihole_resolves) {

@@ -23,11 +23,12 @@ struct Degradation {
   bool too_many_queries = false;
   bool low_space = false;
   bool lists_not_loaded = false;
+  bool queries_refused = false;  // The exporter or a router is refused again and again, and served in between.
 
   // Whether it might fail the clients of another Pi-hole.
   bool any() const {
     const bool probes_fail = queries_fail || slow || !local_names.empty() || !other_names.empty();
-    return probes_fail || too_many_queries || !ignored_clients.empty() || lists_not_loaded;
+    return probes_fail || queries_refused || too_many_queries || !ignored_clients.empty() || lists_not_loaded;
   }
   // The names or clients that its worst fault concerns.
   std::vector<std::string> Subjects() const;
@@ -39,7 +40,8 @@ struct CauseFacts {
   ProbeOutcome upstream = ProbeOutcome::kPassed;  // The outcome of the query that only an upstream can answer.
   bool unsent = false;                            // No query left this host, for lack of a route or an address.
   bool refuses_us = false;
-  bool api_reached = false;  // The API has responded at least once.
+  bool never_responded = false;  // Over DNS, so its silence proves nothing.
+  bool api_reached = false;      // The API has responded at least once.
   bool lists_empty = false, lists_unreadable = false;
   bool default_group_off = false;
   bool intermittent = false;  // Its failures add up to an outage, whatever the last poll showed.
@@ -56,9 +58,28 @@ const PiholeCause* CauseOf(const std::vector<ProbeOptions>& probes, const std::v
 struct Diagnosis {
   const PiholeCause* cause = nullptr;
   std::optional<ApiState> api_error = {};  // How the API rejects the exporter.
-  std::vector<std::string> subjects = {};  // The upstreams or names that fail.
+  std::vector<std::string> subjects = {};  // The upstreams, names, clients or settings that it concerns.
   bool operator==(const Diagnosis&) const = default;
 };
+
+// The faults that only the API shows, of a Pi-hole that resolves and blocks.
+struct Upkeep {
+  bool engine_failed = false;
+  bool api_path_fails = false;
+  std::vector<std::string> drift;
+  bool lists_old = false;
+  bool list_fails = false;
+  bool few_sessions_left = false;
+};
+// Returns the worst of these faults, unless the diagnosis has one that clients notice.
+Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep);
+
+// How many Pi-holes or routes resolve new names.
+struct Resolving {
+  int yes = 0, no = 0, unknown = 0;
+};
+// The fault of DNS as a whole, or null. It decides whether the faults of the Pi-holes page.
+const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes);
 
 // Turns the diagnosis of a shared address, made as if it were a Pi-hole, into one that fits a route.
 Diagnosis DiagnoseRoute(Diagnosis as_pihole, std::optional<PiholeState> state, Tri resolves, bool a_pihole_resolves);

@@ -156,13 +156,12 @@ PiholeBlockingUnknown:
 PiholeConfigDrift:
   dashboard: sentinel-component-health
   description: >-
-    The Pi-holes do not filter alike: a sync did not run, or one of them was changed manually. pihole_config_drift_items
-    shows how many entries differ.
+    Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
+    difference under accept_differences.
 PiholeDegraded:
   dashboard: sentinel-component-health
   description: >-
-    queries_fail: some queries get SERVFAIL or time out. slow: responses take longer than the timeout of the probes.
-    local_name_fails: a local name does not resolve. probe_fails: another optional probe fails.
+    The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.
 PiholeDnsEngineFailed:
   dashboard: sentinel-component-health
   description: >-
@@ -206,8 +205,8 @@ PiholeNoExporter:
 PiholeNobodyLooking:
   dashboard: sentinel-ha-overview
   description: >-
-    The exporter runs, but its network is down, or it has no file descriptors left. The Pi-holes may be healthy. The
-    exporter's status page shows the reason.
+    The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
+    observed.
 PiholeReloadFailed:
   dashboard: sentinel-ha-overview
   description: The exporter keeps running with the old configuration. Its log names file, line and key.
@@ -706,8 +705,8 @@ SiteNoExporter:
 SiteNobodyLooking:
   dashboard: sentinel-ha-overview
   description: >-
-    An exporter runs, but its own network is down, no reference address responds, or the site rejects it. The site may
-    be healthy. The exporter's status page shows the reason.
+    The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+    observed.
 SiteProviderCheckMisleads:
   dashboard: sentinel-failover
   description: >-

@@ -149,3 +149,18 @@ tests:
       - eval_time: 90s
         expr: 'count by (instance) (ALERTS{alertname="PiholeReloadFailed",alertstate="firing"})'
         exp_samples: [{labels: '{instance="a"}', value: 1}]
+
+  - name: "PiholeNobodyLooking: an unknown Pi-hole pages only once an outage could go unnoticed"
+    interval: 1m
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="dns",scope="a"}', values: 15x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="a",level="defect",alert="PiholeNeedsAttention"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="all",level="danger",alert="PiholeNobodyLooking"}', values: _x10 1x10}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: PiholeNobodyLooking}
+      - eval_time: 14m
+        alertname: PiholeNobodyLooking
+        exp_alerts:
+          - exp_labels: {service: dns, scope: a, severity: critical, priority: P1, component: dns, site: all}
+            exp_annotations:
+              summary: "a: the state of DNS is unknown, although an exporter polls it every 15s"

@@ -96,22 +96,34 @@ tests:
         expr: 'count by (settings) (ALERTS{alertname="PiholeConfigDrift",alertstate="firing"})'
         exp_samples: [{labels: '{settings="clients"}', value: 1}, {labels: '{settings="lists"}', value: 1}]
 
-  - name: "PiholeConfigDrift: a difference that breaks a failover outlasts the sync; b is synced in time, c is accepted"
+  - name: "PiholeConfigDrift: it names the settings; a difference that affects only the forecast is quiet"
     interval: 1m
     input_series:
       - {series: 'pihole_drift_objective_seconds{instance="x"}', values: 600x60}
-      - series: 'ha_difference_info{service="dns",scope="all",successor="a",setting="dns.listeningMode",effect="breaking",active_value="ALL",successor_value="LOCAL"}'
-        values: 1x20 stale
-      - series: 'ha_difference_info{service="dns",scope="all",successor="b",setting="dns.listeningMode",effect="breaking",active_value="ALL",successor_value="LOCAL"}'
-        values: 1x5 stale
-      - series: 'ha_difference_info{service="dns",scope="all",successor="c",setting="dns.listeningMode",effect="accepted",active_value="ALL",successor_value="LOCAL"}'
-        values: 1x60
+      - series: 'pihole_config_drift_since_timestamp_seconds{pihole="a",component="dns_settings",reference="r",instance="x"}'
+        values: 0x20 stale
+      - {series: 'ha_cause_info{service="dns",scope="a",who="dns.revServers",cause="settings_differ"}', values: 1x20 stale}
+      - {series: 'ha_difference_info{service="dns",successor="b",setting="dns.listeningMode",effect="breaking"}', values: 1x60}
     alert_rule_test:
       - {eval_time: 9m, alertname: PiholeConfigDrift}
       - eval_time: 15m
         alertname: PiholeConfigDrift
         exp_alerts:
-          - exp_labels: {pihole: a, settings: dns.listeningMode, severity: warning, priority: P2, component: dns, site: all}
+          - exp_labels: {pihole: a, settings: dns_settings, reference: r, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
-              summary: "a: dns.listeningMode has differed for 15m 0s, so it cannot replace another Pi-hole: ALL there, LOCAL here"
+              summary: "a: dns_settings have differed from those of r for 15m 0s: dns.revServers"
       - {eval_time: 35m, alertname: PiholeConfigDrift}
+
+  - name: "PiholeDegraded: it names an ignored client; a limited one is quiet"
+    interval: 1m
+    input_series:
+      - {series: 'pihole_degraded{pihole="a",reason="network_ignored"}', values: 1x10}
+      - {series: 'ha_cause_info{service="dns",scope="a",who="10.0.5.7",is="it has ignored a client"}', values: 1x10}
+      - {series: 'pihole_degraded{pihole="b",reason="client_rate_limited"}', values: 1x10}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: PiholeDegraded
+        exp_alerts:
+          - exp_labels: {pihole: a, reason: network_ignored, severity: warning, priority: P2, component: dns, site: all}
+            exp_annotations:
+              summary: "a: resolves and blocks, but is degraded (network_ignored): it has ignored a client (10.0.5.7)"

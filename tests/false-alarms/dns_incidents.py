@@ -133,7 +133,7 @@ def dns_incident_router_rate_limited(scene: Scene) -> None:
     send_queries(noisy, router.address, 0.02)
 
 
-@setup(warns="PiholeDegraded", up=1, cause="client_rate_limited")
+@setup(quiet="PiholeDegraded", up=1, cause="client_rate_limited")
 def dns_healthy_noisy_client(scene: Scene) -> None:
     """One of the clients that query the Pi-hole directly exceeds the rate limit."""
     machine, quiet, noisy = scene.machines("pi1 quiet noisy")
@@ -142,6 +142,13 @@ def dns_healthy_noisy_client(scene: Scene) -> None:
     scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS},
                 resolving_client([pihole.address], interval_seconds=1))
     send_queries(noisy, pihole.address, 0.02)
+
+
+@setup(warns="PiholeNeedsAttention", up=1, cause="never_responded", seconds=30)
+def dns_healthy_replica_ignores_exporter(scene: Scene) -> None:
+    """One of two Pi-holes has never responded to the exporter. Even its failure would be only a ticket."""
+    piholes = [Pihole(scene.machine("pi1")), Pihole(scene.machine("pi2"), dns="silent")]
+    scene.watch("pihole", {"piholes": [pihole.entry() for pihole in piholes], "intervals": QUICK_POLLS}, healthy=False)
 
 
 @setup(warns="PiholeDegraded", up=1, cause="lists_not_loaded")
@@ -182,7 +189,7 @@ def watch_replica(scene: Scene) -> Pihole:
     return piholes[0]
 
 
-@setup(up=1, warns="PiholeConfigDrift", says="cannot replace another Pi-hole")
+@setup(up=1, warns="PiholeConfigDrift", says="dns.revServers")
 def dns_incident_only_one_has_local_names(scene: Scene) -> None:
     """Only the reference gets a wildcard record, and then only conditional forwarding."""
     reference = watch_replica(scene)
@@ -194,7 +201,7 @@ def dns_incident_only_one_has_local_names(scene: Scene) -> None:
     await_series(scene, "ha_without", gone="pi1", after="by_hand")
 
 
-@setup(up=1, warns="PiholeConfigDrift", says="ALL there, LOCAL here")
+@setup(up=1, quiet="PiholeConfigDrift", seconds=40)
 def dns_incident_only_one_serves_other_networks(scene: Scene) -> None:
     """The reference stops serving other networks, so it can no longer replace the replica."""
     change_settings(watch_replica(scene), "dns", listeningMode="LOCAL")

@@ -45,7 +45,8 @@ absl::Status LimitedClients::ReadClients(const Get& get, Instant now) {
   return absl::OkStatus();
 }
 
-// The number of its queries proves nothing, because one noisy client may send more than all others together.
+// The number of its queries proves nothing, because one noisy client may send more than all others together. The
+// exporter's own address can be a router's, too, because container NAT gives all clients one address.
 bool LimitedClients::IsRouter(const std::string& address) const {
   const auto others = std::ranges::count_if(clients_->active, [&](const TopEntry& client) {
     const bool is_the_pihole = IsLoopbackIp(client.key) || client.key == "::";
@@ -53,7 +54,7 @@ bool LimitedClients::IsRouter(const std::string& address) const {
   });
   if (clients_->gateways.contains(address)) return others <= kMaxClientsBesideAGateway;
   const bool is_listed = std::ranges::count(clients_->active, address, &TopEntry::key) > 0;
-  return is_listed && others == 0 && address != clients_->exporter && !IsLoopbackIp(address);
+  return is_listed && others == 0 && !IsLoopbackIp(address);
 }
 
 absl::StatusOr<std::vector<LimitedClient>> LimitedClients::Poll(const MessagesAnswer& messages, const Get& get,

@@ -69,7 +69,8 @@ class DnsChecklist {
                     ? "Clients are configured with all Pi-holes: no shared address is listed under routes."
                     : "Clients use only the addresses under routes.");
     const bool loses_pihole = std::ranges::any_of(snapshot_.piholes, [&](auto& each) { return gone_.Has(each.name); });
-    if (gone_.whole_machine || loses_pihole) list.Assume("Clients do not need a DHCP server there until it returns.");
+    if (gone_.whole_machine || loses_pihole)
+      list.AssumeInGeneral("Clients do not need a DHCP server there until it returns.");
     if (!snapshot_.duplicates.empty())
       list.Unknown("distinct_servers", Joined(snapshot_.duplicates) + " have led to the same server.", kListRoutes);
     const bool any_remains =

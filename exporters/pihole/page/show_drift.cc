@@ -20,14 +20,19 @@ const Metric kDrift("pihole_config_drift_items", Type::kGauge,
                     "twice.",
                     "pihole", "component", "reference");
 const Metric kDriftSince("pihole_config_drift_since_timestamp_seconds", Type::kGauge,
-                         "When this difference was first seen. Absent if there is none.", "pihole", "component",
-                         "reference");
+                         "When this difference was first seen. Absent if there is none, or it is harmless or accepted.",
+                         "pihole", "component", "reference");
 
 }  // namespace
 
 void ExportDrift(const std::string& pihole, const DriftFacts& drift, const std::string& reference, const Now& now,
                  Samples& out) {
   if (auto read = drift.LastRead(pihole)) out.Add(kChecked, {pihole}, now.Unix(*read));
+  const auto add_since = [&](const std::string& component) {
+    if (auto since = drift.DiffersSince(reference, pihole, component))
+      out.Add(kDriftSince, {pihole, component, reference}, *since);
+  };
+  if (drift.SettingsThatDrift(pihole, now.at)) add_since(kSettingsComponent);
   const ConfigItems* items = drift.Fresh(pihole, now.at);
   if (items == nullptr) return;
   const ConfigItems* wanted = pihole == reference ? nullptr : drift.Fresh(reference, now.at);
@@ -35,7 +40,6 @@ void ExportDrift(const std::string& pihole, const DriftFacts& drift, const std::
     kSettings.Add(out, {pihole, component}, own);
     if (wanted == nullptr || !wanted->contains(component)) continue;
     out.Add(kDrift, {pihole, component, reference}, static_cast<double>(DifferingItems(own, wanted->at(component))));
-    if (auto since = drift.DiffersSince(reference, pihole, component))
-      out.Add(kDriftSince, {pihole, component, reference}, *since);
+    if (component != kSettingsComponent) add_since(component);
   }
 }

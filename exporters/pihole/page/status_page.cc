@@ -18,6 +18,10 @@ std::string Why(const PiholeSnapshot& pihole) {
   return "no response has been conclusive yet";
 }
 
+bool HasNote(const PiholeSnapshot& pihole) {
+  return pihole.diagnosis.cause != nullptr && pihole.diagnosis.cause->level == FaultLevel::kNote;
+}
+
 std::vector<const PiholeSnapshot*> RoutesAndPiholes(const PiholesSnapshot& snapshot) {
   std::vector<const PiholeSnapshot*> all;
   for (auto& route : snapshot.routes) all.push_back(&route);
@@ -48,7 +52,7 @@ ReportCard TroubleCard(const PiholesSnapshot& snapshot) {
   for (const PiholeSnapshot* each : RoutesAndPiholes(snapshot)) {
     const PiholeSnapshot& pihole = *each;
     const PiholeCause* cause = pihole.diagnosis.cause;
-    if (cause == nullptr) continue;
+    if (cause == nullptr || HasNote(pihole)) continue;
     troubled.push_back(&pihole);
     std::vector<std::string>& names = cause->is_known() ? unhealthy : unknown;
     names.push_back(pihole.name);
@@ -71,18 +75,13 @@ ReportCard TroubleCard(const PiholesSnapshot& snapshot) {
   return card;
 }
 
-// Whether it resolves nothing, or only cached names.
-bool FailsToResolve(const PiholeSnapshot& pihole) {
-  return pihole.resolves.IsNo() || pihole.state == PiholeState::kUpstreamDead;
-}
-
 // Clients know only their route, so its failure is the headline whatever the Pi-holes do. Returns whether one is down.
 bool NameFailedRoutes(const PiholesSnapshot& snapshot, ReportCard& card) {
   std::vector<std::string> addresses;
   double since = snapshot.now.unix_seconds;
   for (auto& route : snapshot.routes) {
     const Headline summary = route.service.Summary(snapshot.now);
-    if (summary.up != false || !FailsToResolve(route)) continue;
+    if (summary.up != false || !route.fails_to_resolve()) continue;
     addresses.push_back(route.dns_server.host);
     since = std::min(since, summary.down_unix_seconds);
   }
@@ -117,16 +116,14 @@ ReportCard HeadlineCard(const PiholesSnapshot& snapshot) {
         one ? "The Pi-hole resolves and blocks." : Joined(snapshot.Filtering()) + " resolve and block.";
     return {Grade::kGood, "DNS is up", lead, {}, ""};
   }
-  // Two failures have their own alert, which pages.
-  if (std::count_if(piholes.begin(), piholes.end(), FailsToResolve) > 1) card.runbook = "PiholesDown";
+  if (snapshot.cause != nullptr && !one) card.runbook = snapshot.cause->runbook;
   if (snapshot.up.IsYes()) return card;
-  card.grade = Grade::kDown;
+  card.grade = GradeOf(resolves, snapshot.cause != nullptr ? snapshot.cause->level : FaultLevel::kDefect);
   card.title = resolves ? "DNS is up, but nothing is blocked" : "DNS is down";
   const char* subject = one ? "The Pi-hole has not" : "No Pi-hole has";
   if (!snapshot.routes.empty()) subject = "No route has";
   card.lead = std::string(subject) + " resolved and blocked names " +
               ForSince(snapshot.all.Summary(snapshot.now).down_unix_seconds, snapshot.now) + ".";
-  if (!one) card.runbook = "PiholesDown";
   return card;
 }
 
@@ -150,7 +147,7 @@ SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const Pihol
 std::vector<ReportCell> PiholeRow(const PiholeSnapshot& pihole, const Now& now) {
   const std::string why = Why(pihole);
   ReportCell state{"Unknown: " + (pihole.error.empty() ? why : pihole.error)};
-  if (pihole.state) state = {why.empty() ? "Resolves and blocks" : Capitalised(why), !why.empty()};
+  if (pihole.state) state = {why.empty() ? "Resolves and blocks" : Capitalised(why), !why.empty() && !HasNote(pihole)};
   if (pihole.state && pihole.state_since_unix_seconds)
     state.small = "since " + ClockText(*pihole.state_since_unix_seconds, now);
   const std::optional<ApiState> api = pihole.api.state(now.at);
@@ -190,6 +187,7 @@ Report StatusReport(const PiholesSnapshot& snapshot) {
                 NewestFirst(Events(snapshot))};
   for (auto& pihole : snapshot.piholes) {
     report.tables.at(0).rows.push_back(PiholeRow(pihole, snapshot.now));
+    if (HasNote(pihole)) report.now.rows.emplace_back("Note", pihole.name + ": " + Why(pihole) + ".");
     report.strips.push_back(pihole.service.Day(pihole.name, snapshot.now));
   }
   if (!snapshot.routes.empty()) report.tables.push_back(RouteTable(snapshot));

@@ -22,7 +22,8 @@ const Metric kSince("pihole_state_since_timestamp_seconds", Type::kGauge,
                     "Since when the exporter has seen the Pi-hole in this state.", "pihole");
 const Metric kDegraded("pihole_degraded", Type::kGauge,
                        "Whether the Pi-hole has a fault that is not an outage: queries_fail (some fail while others "
-                       "succeed), slow, local_name_fails, probe_fails (another optional probe), lists_not_loaded, and from "
+                       "succeed), queries_refused (a recurring rate limit), "
+                       "slow, local_name_fails, probe_fails (another optional probe), lists_not_loaded, and from "
                        "FTL's warnings client_rate_limited, network_ignored, too_many_queries, low_space.",
                        "pihole", "reason");
 const Metric kConfigured("pihole_configured", Type::kGauge, "How many Pi-holes are configured.");
@@ -41,16 +42,27 @@ const MetricTable<PiholeObjectives> kObjectives({}, {
      &PiholeObjectives::seats_ratio},
 });
 
-void ExportDegradation(const std::string& pihole, const Degradation& degradation, Samples& out) {
-  out.Add(kDegraded, {pihole, "queries_fail"}, degradation.queries_fail);
-  out.Add(kDegraded, {pihole, "slow"}, degradation.slow);
-  out.Add(kDegraded, {pihole, "local_name_fails"}, !degradation.local_names.empty());
-  out.Add(kDegraded, {pihole, "probe_fails"}, !degradation.other_names.empty());
-  out.Add(kDegraded, {pihole, "lists_not_loaded"}, degradation.lists_not_loaded);
-  out.Add(kDegraded, {pihole, "client_rate_limited"}, !degradation.limited_clients.empty());
-  out.Add(kDegraded, {pihole, "network_ignored"}, !degradation.ignored_clients.empty());
-  out.Add(kDegraded, {pihole, "too_many_queries"}, degradation.too_many_queries);
-  out.Add(kDegraded, {pihole, "low_space"}, degradation.low_space);
+// A fault is exported even while the probes prove nothing, but its absence is not.
+void ExportDegradation(const PiholeSnapshot& pihole, Samples& out) {
+  const Degradation& degradation = pihole.degradation;
+  const auto add = [&](const char* reason, bool is_present) {
+    if (is_present || !pihole.resolves.IsUnknown()) out.Add(kDegraded, {pihole.name, reason}, is_present);
+  };
+  add("queries_refused", degradation.queries_refused);
+  add("queries_fail", degradation.queries_fail);
+  add("slow", degradation.slow);
+  add("local_name_fails", !degradation.local_names.empty());
+  add("probe_fails", !degradation.other_names.empty());
+  add("lists_not_loaded", degradation.lists_not_loaded);
+  add("client_rate_limited", !degradation.limited_clients.empty());
+  add("network_ignored", !degradation.ignored_clients.empty());
+  add("too_many_queries", degradation.too_many_queries);
+  add("low_space", degradation.low_space);
+}
+
+void ExportCause(std::string_view service, const PiholeSnapshot& pihole, Samples& out) {
+  const Diagnosis& diagnosis = pihole.diagnosis;
+  if (diagnosis.cause != nullptr) ShowCauses(service, pihole.name, {{diagnosis.cause, Joined(diagnosis.subjects)}}, out);
 }
 
 void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Samples& out) {
@@ -58,7 +70,7 @@ void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Sa
   for (auto& pihole : snapshot.piholes) holders.push_back(pihole.name);
   route.service.Show(snapshot.now, holders, out);
   if (!route.resolves.IsUnknown()) out.Add(kRouteUp, {route.name}, route.resolves.IsYes());
-  if (const PiholeCause* cause = route.diagnosis.cause) ShowCauses("dns_route", route.name, {{cause}}, out);
+  ExportCause("dns_route", route, out);
 }
 
 }  // namespace
@@ -68,6 +80,7 @@ void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
   out.Add(kConfigured, static_cast<double>(snapshot.piholes.size()));
   kObjectives.Add(out, {}, snapshot.objectives);
   snapshot.all.Show(now, {}, out);
+  if (snapshot.cause != nullptr) ShowCauses("dns", "all", {{snapshot.cause}}, out);
   int known = 0, resolving = 0;
   for (auto& pihole : snapshot.piholes) {
     const std::string& name = pihole.name;
@@ -77,10 +90,10 @@ void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
     ExportApi(name, pihole.api, now, out);
     ExportCache(name, pihole.cache, now, out);
     ExportDrift(name, snapshot.drift, snapshot.drift_reference, now, out);
-    if (!pihole.resolves.IsUnknown()) ExportDegradation(name, pihole.degradation, out);
+    ExportDegradation(pihole, out);
     known += !pihole.resolves.IsUnknown();
     resolving += pihole.resolves.IsYes();
-    if (const PiholeCause* cause = pihole.diagnosis.cause) ShowCauses("dns", name, {{cause}}, out);
+    ExportCause("dns", pihole, out);
     if (!pihole.state) continue;
     out.AddState(kState, {name, ""}, kPiholeStates, PiholeStateName(*pihole.state));
     if (pihole.state_since_unix_seconds) out.Add(kSince, {name}, *pihole.state_since_unix_seconds);

@@ -1,9 +1,14 @@
 #include "exporters/pihole/verdict/degradation.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace {
 
 constexpr double kToleratedFailureRatio = 0.03;
 constexpr int kFailuresOfALostName = 2;
+// A rate limit begins once a minute, and the polls may miss one. Two limits alone end before the alert has waited.
+constexpr Duration kRefusalWindow = std::chrono::seconds(200);
 
 // Two of the default probes are left out: other resolvers do not know pi.hole, and many firewalls block DNS over TCP.
 bool IsReportedWhenFailing(const ProbeOptions& probe) {
@@ -22,6 +27,8 @@ void DegradationTracker::Configure(const std::vector<ProbeOptions>& probes, Dura
 }
 
 void DegradationTracker::Observe(const DnsLook& look, Instant begin, Instant end) {
+  const bool was_refused = std::exchange(is_refused_, std::ranges::any_of(look.probes, &ProbeSeen::refuses_us));
+  if (is_refused_ && !was_refused) previous_refusal_ = std::exchange(last_refusal_, end);
   bool passed = false;
   bool failed = false;
   bool late = false;
@@ -52,6 +59,7 @@ Degradation DegradationTracker::At(Instant now, bool resolves, bool upstreams_ke
   const bool corroborated = upstreams_keep_failing && failure_ratio_.Episodes(now) >= 2;
   degradation.queries_fail = corroborated || failure_ratio_.LowerBound(now) > kToleratedFailureRatio;
   degradation.slow = 2 * late_.count() >= late_.size();
+  degradation.queries_refused = previous_refusal_ && now - *previous_refusal_ < kRefusalWindow;
   if (!resolves) return degradation;
   for (auto& [name, failures] : optional_failures_) {
     if (failures < kFailuresOfALostName) continue;

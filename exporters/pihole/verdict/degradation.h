@@ -22,8 +22,10 @@ class DegradationTracker {
  private:
   std::map<std::string, ProbeOptions> probes_;  // Those that do not test blocking, by name.
   FailureWindow failure_ratio_;
-  std::bitset<8> late_;                           // Which of the last successful looks had a late response.
-  std::map<std::string, int> optional_failures_;  // Consecutive ones, by the name of an optional probe.
+  bool is_refused_ = false;
+  std::optional<Instant> last_refusal_, previous_refusal_;  // When the Pi-hole began to refuse the exporter.
+  std::bitset<8> late_;                                     // Which of the last successful looks had a late response.
+  std::map<std::string, int> optional_failures_;            // Consecutive ones, by the name of an optional probe.
 };
 
 // Decides which of FTL's own warnings describe the present. FTL keeps a message until it is dismissed, and dates it by

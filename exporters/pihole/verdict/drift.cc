@@ -24,11 +24,6 @@ const std::vector<std::vector<std::string_view>> kDnsSettings = {
     {"specialDomains", "designatedResolver"}, {"specialDomains", "iCloudPrivateRelay"},
     {"specialDomains", "mozillaCanary"}};
 
-// What decides whom a Pi-hole serves and what else it responds. The fingerprint of the list above must not change.
-const std::vector<std::vector<std::string_view>> kServerSettings = {
-    {"dns", "expandHosts"}, {"dns", "hostRecord"},     {"dns", "listeningMode"},
-    {"dns", "localise"},    {"misc", "dnsmasq_lines"}, {"misc", "etc_dnsmasq_d"}};
-
 std::string Array(const std::vector<std::string>& parts) {
   std::string out = "[";
   for (auto& part : parts) out += (out.size() > 1 ? "," : "") + part;
@@ -197,7 +192,7 @@ Items CommentsOf(const DriftAnswers& answers) {
 
 const std::vector<std::string_view> kDriftComponents = {
     "groups",    "lists",      "domains",   "clients",      "dns_hosts",
-    "dns_cnames", "upstreams", "dhcp_hosts", "dns_settings", "server_settings", "comments"};
+    "dns_cnames", "upstreams", "dhcp_hosts", "dns_settings", "comments"};
 
 ItemTexts ItemTextsOf(const DriftAnswers& answers, bool include_comments) {
   JsonView groups = answers.groups["groups"], dns = answers.config["config"]["dns"];
@@ -225,7 +220,6 @@ ItemTexts ItemTextsOf(const DriftAnswers& answers, bool include_comments) {
   add("upstreams", EntriesOf(dns["upstreams"]));
   add("dhcp_hosts", EntriesOf(answers.config["config"]["dhcp"]["hosts"]));
   add("dns_settings", SettingsOf(dns, kDnsSettings));
-  add("server_settings", SettingsOf(answers.config["config"], kServerSettings));
   if (include_comments) add("comments", CommentsOf(answers));
   return texts;
 }

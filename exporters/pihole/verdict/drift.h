@@ -21,11 +21,12 @@
 //   clients       client in lower case, groups                        /api/clients
 //   dns_hosts, dns_cnames, upstreams, dhcp_hosts   the entries, blanks normalised   /api/config
 //   dns_settings  a fixed set of keys of config.dns, so that a new version of FTL changes nothing
-//   server_settings  likewise: the listening mode, further records, and own lines for dnsmasq
 //   comments      key and comment of the first four; only if asked for
 // Left out is what each Pi-hole has of its own: interface, port, its own names and addresses, and
 // whether blocking is on, which has a metric.
 extern const std::vector<std::string_view> kDriftComponents;
+// Its fingerprint is only exported. DriftingSettings() decides whether it differs.
+inline constexpr char kSettingsComponent[] = "dns_settings";
 
 // Every key of config.dns and config.misc with its value, by its name in pihole.toml: "dns.cache.size". It leaves out
 // the lists that are components of their own, and whether blocking is on.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "exporters/pihole/differences.h"
 
 namespace {
 
@@ -20,9 +21,11 @@ void DriftFacts::Keep(const std::set<std::string>& piholes, const DriftOptions& 
   auto gone = [&](auto& item) { return !piholes.count(item.first); };
   std::erase_if(configs_, gone);
   std::erase_if(read_, gone);
+  std::erase_if(settings_, gone);
   saved_revision_ += std::erase_if(since_unix_seconds_, [&](auto& item) {
     auto& [reference, pihole, component] = item.first;
-    return !piholes.count(reference) || !piholes.count(pihole) || !options_.Compares(component);
+    const bool is_compared = component == kSettingsComponent || options_.Compares(component);
+    return !piholes.count(reference) || !piholes.count(pihole) || !is_compared;
   }) > 0;
 }
 
@@ -36,14 +39,46 @@ void DriftFacts::Step(const std::string& pihole, const Part<ConfigItems>& config
     if (name == reference || !items || !wanted) continue;
     for (auto& [component, theirs] : *wanted) {
       auto own = items->find(component);
-      if (own == items->end() || !options_.Compares(component)) continue;
-      const std::tuple key(reference, name, component);
-      const bool changed = own->second.fingerprint == theirs.fingerprint
-                               ? since_unix_seconds_.erase(key) > 0
-                               : since_unix_seconds_.try_emplace(key, now.unix_seconds).second;
-      saved_revision_ += changed;
+      if (own == items->end() || !options_.Compares(component) || component == kSettingsComponent) continue;
+      Note({reference, name, component}, own->second.fingerprint != theirs.fingerprint, now);
     }
   }
+}
+
+void DriftFacts::StepSettings(const std::string& pihole, const Part<PiholeSettings>& settings, const Now& now) {
+  settings_[pihole] = settings;
+  if (const auto drifting = SettingsThatDrift(pihole, now.at))
+    Note({options_.reference, pihole, kSettingsComponent}, !drifting->empty(), now);
+}
+
+void DriftFacts::Note(const Key& key, bool differs, const Now& now) {
+  const auto& [reference, pihole, component] = key;
+  saved_revision_ += differs && !IsAcceptedComponent(component, pihole)
+                         ? since_unix_seconds_.try_emplace(key, now.unix_seconds).second
+                         : since_unix_seconds_.erase(key) > 0;
+}
+
+std::optional<std::vector<std::string>> DriftFacts::SettingsThatDrift(const std::string& pihole, Instant now) const {
+  const auto fresh = [&](const std::string& name) { return settings_.contains(name) ? settings_.at(name).Fresh(now) : nullptr; };
+  const PiholeSettings* own = fresh(pihole);
+  const PiholeSettings* wanted = fresh(options_.reference);
+  if (own == nullptr || wanted == nullptr || pihole == options_.reference) return std::nullopt;
+  return DriftingSettings({options_.reference, *wanted}, {pihole, *own}, options_.Compares(kSettingsComponent));
+}
+
+std::vector<std::string> DriftFacts::Overdue(const std::string& pihole, double objective_seconds, const Now& now) const {
+  std::vector<std::string> names;
+  for (const std::string_view each : kDriftComponents) {
+    const std::string component(each);
+    const auto since = DiffersSince(options_.reference, pihole, component);
+    if (!since || now.unix_seconds - *since <= objective_seconds) continue;
+    if (component != kSettingsComponent) {
+      if (CountShared(pihole, options_.reference, component, now.at)) names.push_back(component);
+    } else if (const auto settings = SettingsThatDrift(pihole, now.at)) {
+      names.insert(names.end(), settings->begin(), settings->end());
+    }
+  }
+  return names;
 }
 
 std::optional<Instant> DriftFacts::LastRead(const std::string& pihole) const {

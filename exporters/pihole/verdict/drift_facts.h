@@ -23,7 +23,12 @@ class DriftFacts {
   // The newest configuration that `pihole` told (ApiSnapshot::config), after each look at its API.
   void Step(const std::string& pihole, const Part<ConfigItems>& config,
             const std::string& reference, const Now& now);
+  void StepSettings(const std::string& pihole, const Part<PiholeSettings>& settings, const Now& now);
 
+  // Absent if the settings of the Pi-hole or of the reference are not known.
+  std::optional<std::vector<std::string>> SettingsThatDrift(const std::string& pihole, Instant now) const;
+  // The components and settings that have differed for longer than the objective.
+  std::vector<std::string> Overdue(const std::string& pihole, double objective_seconds, const Now& now) const;
   const ConfigItems* Fresh(const std::string& pihole, Instant now) const;  // Null if they are not known.
   std::optional<Instant> LastRead(const std::string& pihole) const;
   // In Unix seconds. Absent if the component does not differ.
@@ -47,10 +52,14 @@ class DriftFacts {
   void Restore(JsonView saved, const Now& now);
 
  private:
+  using Key = std::tuple<std::string, std::string, std::string>;
+  void Note(const Key& key, bool differs, const Now& now);
+
   DriftOptions options_;
+  std::map<std::string, Part<PiholeSettings>> settings_;
   std::map<std::string, Part<ConfigItems>> configs_;  // by Pi-hole
   std::map<std::string, Instant> read_;               // when any of it was last read
   // By reference, Pi-hole and component: when the difference was first seen.
-  std::map<std::tuple<std::string, std::string, std::string>, double> since_unix_seconds_;
+  std::map<Key, double> since_unix_seconds_;
   int saved_revision_ = 0;
 };

@@ -70,6 +70,9 @@ struct PiholeSnapshot {
   DnsFacts dns;
   ApiFacts api;
   CacheFacts cache;
+
+  // Whether it resolves nothing, or only cached names.
+  bool fails_to_resolve() const { return resolves.IsNo() || state == PiholeState::kUpstreamDead; }
 };
 
 // A shared address. It is probed like a Pi-hole without an API.
@@ -87,6 +90,7 @@ struct PiholesSnapshot {
   PiholeObjectives objectives;
   std::vector<RouteSnapshot> routes = {};
   std::vector<std::string> duplicates = {};  // The Pi-holes that have been seen to be the same server as another one.
+  const Cause* cause = nullptr;              // Of DNS as a whole.
 
   const PiholeSnapshot* Find(const std::string& name) const {
     const auto found = std::ranges::find(piholes, name, &PiholeSnapshot::name);

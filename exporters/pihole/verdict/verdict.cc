@@ -49,6 +49,16 @@ bool HasJustRecovered(const Service& service, const Now& now) {
          now.unix_seconds - service.outages().back().end_unix_seconds < Seconds(HoldsFor(kHolderInterval));
 }
 
+Resolving CountResolving(const auto& snapshots) {
+  Resolving count;
+  for (const PiholeSnapshot& each : snapshots) {
+    if (each.fails_to_resolve()) ++count.no;
+    else if (each.resolves.IsYes()) ++count.yes;
+    else ++count.unknown;
+  }
+  return count;
+}
+
 }  // namespace
 
 Piholes::Piholes(PiholesOptions options, std::string installation)
@@ -142,9 +152,13 @@ void Piholes::Step(const PiholeEvidence& e, const Now& now) {
     watched->api.Step(*api, e.end, now);
     watched->cache.Step(api->snapshot->replies);
     drift_.Step(e.pihole, api->snapshot->config, options_.drift.reference, now);
+    drift_.StepSettings(e.pihole, api->snapshot->settings, now);
     watched->warnings.Observe(*api->snapshot, e.end);
-    if (!HasIncompleteLists(e.pihole, now.at)) watched->lists_incomplete_since.reset();
-    else if (!watched->lists_incomplete_since) watched->lists_incomplete_since = now.at;
+    const Tri incomplete = HasIncompleteLists(e.pihole, now.at);
+    if (!incomplete.IsUnknown() && incomplete.IsYes() != watched->lists_incomplete_since.has_value()) {
+      watched->lists_incomplete_since = incomplete.IsYes() ? std::optional(now.at) : std::nullopt;
+      ++own_saved_revision_;
+    }
     NoteState(*watched, now);
   } else if (auto* upstream = std::get_if<UpstreamLook>(&e.seen)) {
     watched->upstreams.Observe(upstream->upstream, upstream->resolves, e.end, options_.intervals.dns);
@@ -243,7 +257,7 @@ Tri Piholes::Watched::Resolves(Instant now) const {
   return intermittent && probes_pass.IsYes() ? Tri(false) : probes_pass;
 }
 
-bool Piholes::HasIncompleteLists(const std::string& pihole, Instant now) const {
+Tri Piholes::HasIncompleteLists(const std::string& pihole, Instant now) const {
   const auto domains_of = [&](const Watched& watched) {
     const QuerySummary* summary = watched.api.snapshot().summary.Fresh(now);
     return summary != nullptr ? summary->gravity_domains : std::nullopt;
@@ -255,9 +269,12 @@ bool Piholes::HasIncompleteLists(const std::string& pihole, Instant now) const {
   const Watched& watched = piholes_.at(pihole);
   if (watched.api.HasUnloadedList(now)) return true;
   const std::optional<double> own = domains_of(watched);
-  return own && lists_of(pihole) && std::ranges::any_of(piholes_, [&](auto& other) {
+  const bool has_fewer = own && lists_of(pihole) && std::ranges::any_of(piholes_, [&](auto& other) {
     return lists_of(other.first) == lists_of(pihole) && *own < kCompleteListsRatio * domains_of(other.second).value_or(0);
   });
+  // After a restart, the Pi-hole with more names may be the last to respond.
+  const bool all_polled = std::ranges::all_of(piholes_, [&](auto& other) { return other.second.api.state(now).has_value(); });
+  return has_fewer || all_polled ? Tri(has_fewer) : Tri();
 }
 
 Degradation Piholes::DegradationOf(const Watched& watched, Instant now) const {
@@ -289,6 +306,7 @@ Diagnosis Piholes::Diagnose(const Watched& watched, Instant now) const {
   facts.upstream = watched.dns.Upstream(now);
   facts.unsent = watched.unsent;
   facts.refuses_us = watched.dns.refuses_us();
+  facts.never_responded = !facts.known.answered && watched.dns.Resolves(now).IsUnknown();
   facts.api_reached = watched.api.reached();
   facts.lists_empty = watched.api.ListsAreEmpty(now);
   facts.lists_unreadable = watched.api.ListsAreUnreadable(now);
@@ -304,16 +322,37 @@ Diagnosis Piholes::Diagnose(const Watched& watched, Instant now) const {
   return diagnosis;
 }
 
+Upkeep Piholes::UpkeepOf(const std::string& pihole, const ApiFacts& facts, const Now& now) const {
+  const ApiSnapshot& api = facts.snapshot();
+  const PiholeObjectives& objectives = options_.objectives;
+  const auto fails = [&](const char* path) {
+    const bool* succeeded = api.paths.contains(path) ? api.paths.at(path).Fresh(now.at) : nullptr;
+    return succeeded != nullptr && !*succeeded;
+  };
+  Upkeep upkeep;
+  upkeep.engine_failed = facts.blocking(now.at) == Blocking::kFailure;
+  upkeep.api_path_fails = fails("/api/info/messages") || fails("/api/config");
+  upkeep.drift = drift_.Overdue(pihole, objectives.drift_seconds, now);
+  if (const QuerySummary* summary = api.summary.Fresh(now.at); summary != nullptr && summary->gravity_update_unix)
+    upkeep.lists_old = now.unix_seconds - *summary->gravity_update_unix > objectives.gravity_age_seconds;
+  if (const auto* lists = api.lists.Fresh(now.at))
+    upkeep.list_fails = std::ranges::any_of(*lists, [](auto& list) { return list.enabled && list.status.starts_with("failed"); });
+  if (api.seats.Fresh(now.at) != nullptr && api.seats_max.Fresh(now.at) != nullptr)
+    upkeep.few_sessions_left = api.seats.value->valid > *api.seats_max.value * objectives.seats_ratio;
+  return upkeep;
+}
+
 PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& watched, const Now& now) const {
   const std::optional<PiholeState> state = StateOfWatched(watched, now.at);
   const Tri resolves = watched.Resolves(now.at);
+  const Upkeep upkeep = state == PiholeState::kOk ? UpkeepOf(options.name, watched.api, now) : Upkeep();
   return {
       .name = options.name,
       .dns_server = options.dns,
       .service = watched.service,
       .state = state,
       .state_since_unix_seconds = state == watched.state ? std::optional(watched.state_since_unix_seconds) : std::nullopt,
-      .diagnosis = Diagnose(watched, now.at),
+      .diagnosis = WithUpkeep(Diagnose(watched, now.at), upkeep),
       .error = watched.error,
       .resolves = resolves,
       .filters = resolves.IsYes() && watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed,
@@ -338,6 +377,8 @@ PiholesSnapshot Piholes::Snapshot(const Now& now) const {
     route.diagnosis = DiagnoseRoute(route.diagnosis, route.state, route.resolves, any_resolves);
     snapshot.routes.push_back(std::move(route));
   }
+  const bool has_polled = std::ranges::all_of(snapshot.piholes, [](auto& pihole) { return pihole.polled.has_value(); });
+  if (has_polled) snapshot.cause = CauseOfAll(CountResolving(snapshot.piholes), CountResolving(snapshot.routes));
   snapshot.duplicates.assign(duplicates_.begin(), duplicates_.end());
   return snapshot;
 }
@@ -394,7 +435,7 @@ int Piholes::DetailsRevision() const {
   return revision;
 }
 
-JsonObject Piholes::SaveDetails(const Now&) const {
+JsonObject Piholes::SaveDetails(const Now& now) const {
   JsonObject seats;
   for (auto& [pihole, seat] : seats_) seats.emplace_back(pihole, JsonObject{{"url", seat.url}, {"sid", seat.sid}});
   JsonObject details = {{"installation", installation_}, {"seats", seats}, {"drift", drift_.Save()}};
@@ -406,6 +447,10 @@ JsonObject Piholes::SaveDetails(const Now&) const {
     for (auto& [name, watched] : *all)
       if (watched.has_resolved) resolved.emplace_back(name, watched.address);
   details.emplace_back("resolved", resolved);
+  JsonObject incomplete;
+  for (auto& [name, watched] : piholes_)
+    if (watched.lists_incomplete_since) incomplete.emplace_back(name, now.Unix(*watched.lists_incomplete_since));
+  if (!incomplete.empty()) details.emplace_back("lists_incomplete_since", incomplete);
   return details;
 }
 
@@ -427,6 +472,11 @@ void Piholes::RestoreDetails(JsonView file, const Now& now) {
     if (watched == nullptr || address.String() != watched->address) continue;
     watched->has_resolved = true;
     watched->dns.NoteReached();
+  }
+  for (auto& [name, watched] : piholes_) {
+    const double since = file["lists_incomplete_since"][name].Number().value_or(0);
+    const bool has_api = watched.api.state(now.at) != ApiState::kDisabled;
+    if (has_api && since > 0 && since <= now.unix_seconds) watched.lists_incomplete_since = now.AtUnix(since);
   }
   std::set<std::string> names;
   for (auto& [name, watched] : piholes_) names.insert(name);

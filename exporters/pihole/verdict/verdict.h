@@ -74,7 +74,7 @@ class Piholes final : public ServiceVerdict {
     UpstreamTraffic upstreams = {};
     std::optional<Instant> polled = {};  // Over DNS.
     WarningTracker warnings = {};
-    std::optional<Instant> lists_incomplete_since = {};
+    std::optional<Instant> lists_incomplete_since = {};  // Also before a restart.
     FailureWindow failure_window = {};            // Of resolving. Blocking that is paused again and again is no fault.
     std::optional<PiholeState> failed_state = {};  // The last one in which it did not resolve.
     bool intermittent = false;
@@ -87,7 +87,8 @@ class Piholes final : public ServiceVerdict {
     Tri Resolves(Instant now) const;
   };
   Degradation DegradationOf(const Watched& watched, Instant now) const;
-  bool HasIncompleteLists(const std::string& pihole, Instant now) const;
+  Upkeep UpkeepOf(const std::string& pihole, const ApiFacts& facts, const Now& now) const;
+  Tri HasIncompleteLists(const std::string& pihole, Instant now) const;
   // Adds what the API and the recent past show to what the probes of a look prove.
   Attempt AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& now);
   PiholeSnapshot SnapshotOf(const PiholeOptions& options, const Watched& watched, const Now& now) const;

@@ -74,6 +74,8 @@ void WarningTracker::AddTo(Degradation& degradation, Instant now) const {
       case FtlWarning::Kind::kRateLimit:
         if (IsRecent(warning, now) || (!warning.recent.empty() && IsRefused(address, now)))
           degradation.limited_clients.push_back(address);
+        if (warning.is_router && IsRecent(warning, now) && std::ssize(warning.recent) >= kMinLimitsInWindow)
+          degradation.queries_refused = true;
         break;
       case FtlWarning::Kind::kIgnoredNetwork:
         degradation.ignored_clients.push_back(address);

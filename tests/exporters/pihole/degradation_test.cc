@@ -235,12 +235,12 @@ class FtlWarnings : public testing::Test {
 
   absl::StatusOr<Json> Respond(const std::string& path) {
     ++requests_;
-    if (path == "/api/info/client") return Json::Parse(R"({"remote_addr": "10.0.0.9"})");
+    if (path == "/api/info/client") return Json::Parse(R"({"remote_addr": ")" + exporter_ + "\"}");
     if (path == "/api/network/gateway") return Json::Parse(R"({"gateway": [{"address": ")" + gateway_ + "\"}]}");
     if (path.starts_with("/api/queries"))
       return Json::Parse(R"({"queries": [{"time": )" + std::to_string(kOrigin + accepted_at_.value_or(at_)) + "}]}");
     std::string clients =
-        R"({"ip": "10.0.0.1", "count": 900}, {"ip": "10.0.0.9", "count": 90}, {"ip": "::1", "count": 9})";
+        R"({"ip": "10.0.0.1", "count": 900}, {"ip": ")" + exporter_ + R"(", "count": 90}, {"ip": "::1", "count": 9})";
     for (int i = 0; i < other_clients_; ++i)
       clients += R"(, {"ip": "10.0.1.)" + std::to_string(i) + R"(", "count": 9})";
     return Json::Parse(R"({"clients": [)" + clients + "]}");
@@ -270,6 +270,7 @@ class FtlWarnings : public testing::Test {
   QuerySummary summary_;
   std::optional<double> accepted_at_;  // Absent while the client's queries are accepted.
   std::string gateway_ = "10.0.0.254";
+  std::string exporter_ = "10.0.0.9";
   int other_clients_ = 0;
   int requests_ = 0;
 };
@@ -294,6 +295,22 @@ TEST_F(FtlWarnings, TheGatewayIsTheRouterBesideAFewDirectClients) {
   EXPECT_EQ(State(), "0 router_rate_limited");
 }
 
+TEST_F(FtlWarnings, ContainerNatMakesTheExportersAddressThatOfARouter) {
+  exporter_ = "10.0.0.1";
+  RefuseTheClient();
+  EXPECT_EQ(State(), "0 router_rate_limited");
+}
+
+TEST_F(FtlWarnings, ALimitedClientIsANoteWithItsAddress) {
+  other_clients_ = 5;
+  RefuseTheClient();
+  EXPECT_EQ(StatusReport(piholes_.Snapshot(NowAt(at_))).now.grade, Grade::kGood);
+  EXPECT_THAT(Lines(piholes_, at_, "level=\"note\""), testing::ElementsAre(testing::HasSubstr("who=\"10.0.0.1\"")));
+  lists_ = {{"block", true, "failed_cached", {}}};
+  Run(15);
+  EXPECT_EQ(State(), "1 list_fails") << "a note hides no defect";
+}
+
 // This is a loop of conditional forwarding.
 TEST_F(FtlWarnings, TheGatewayIsOnlyAClientIfManyQueryDirectly) {
   gateway_ = "10.0.0.1";
@@ -316,7 +333,7 @@ TEST_F(FtlWarnings, ANoisyClientIsNoOutageUnlessItIsListedAsARouter) {
 }
 
 TEST_F(FtlWarnings, ShortLimitsOfARouterAddUp) {
-  for (const auto& [seconds, state] : {std::pair(3, "1 client_rate_limited"), std::pair(25, "0 router_rate_limited")}) {
+  for (const auto& [seconds, state] : {std::pair(3, "1 queries_refused"), std::pair(25, "0 router_rate_limited")}) {
     for (int minute = 0; minute < 5; ++minute) {
       messages_ = Limit(at_ - 30, seconds);
       Run(60);
@@ -370,6 +387,40 @@ TEST_F(FtlWarnings, AListThatWasNeverDownloadedCountsAfterTheDriftObjective) {
   }
 }
 
+TEST(IntermittentFailure, RefusalsInEachMinuteAreOneLastingDefect) {
+  Piholes piholes(ThreePiholes({"a"}));
+  const std::string series = R"(pihole_degraded{pihole="a",reason="queries_refused"})";
+  for (int at = 0; at < 900; at += 15) {
+    Feed(piholes, at < 600 && at % 60 >= 30 ? Refused(at, "a") : Dns(at, "a"));
+    if (at < 90 || at > 600) continue;
+    EXPECT_EQ(ValueOf(piholes, at + 1, series), "1") << at;
+    EXPECT_FALSE(Lines(piholes, at + 1, "cause=\"queries_refused\"").empty()) << at;
+  }
+  EXPECT_EQ(ValueOf(piholes, 890, series), "0");
+}
+
+TEST(PiholeLevels, AnUnknownStatePagesOnlyWhereAFailureWould) {
+  // Each letter is a Pi-hole that is up, down, or refuses the exporter.
+  const std::pair<std::string, std::string> cases[] = {{"ud", ""},
+                                                       {"ur", ""},
+                                                       {"udd", "PiholesDown"},
+                                                       {"d", "PiholesDown"},
+                                                       {"r", "PiholeNobodyLooking"},
+                                                       {"udr", "PiholeNobodyLooking"},
+                                                       {"urr", "PiholeNobodyLooking"}};
+  for (auto& [states, alert] : cases) {
+    std::vector<std::string> names = {"a", "b", "c"};
+    names.resize(states.size());
+    Piholes piholes(ThreePiholes(names));
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const Outcomes outcomes = states[i] == 'd' ? Each(ProbeOutcome::kConnectionRefused) : Outcomes();
+      Feed(piholes, states[i] == 'r' ? Refused(0, names[i]) : Dns(0, names[i], outcomes));
+    }
+    const Cause* cause = piholes.Snapshot(NowAt(1)).cause;
+    EXPECT_EQ(cause != nullptr ? cause->alert : "", alert) << states;
+  }
+}
+
 TEST(IntermittentFailure, OfAPiholeThatKeepsRestartingIsOneOutage) {
   Piholes piholes(ThreePiholes({"a"}));
   double at = 0;
@@ -379,7 +430,7 @@ TEST(IntermittentFailure, OfAPiholeThatKeepsRestartingIsOneOutage) {
     if (at > 200 && at < 600) {
       EXPECT_EQ(ValueOf(piholes, at + 0.1, "pihole_dns_up{pihole=\"a\"}"), "0") << at;
       EXPECT_EQ(ValueOf(piholes, at + 0.1, "ha_service_up{service=\"dns\",scope=\"all\"}"), "0") << at;
-      EXPECT_EQ(Lines(piholes, at + 0.1, "cause=\"fails_often\"").size(), 1u) << at;
+      EXPECT_EQ(Lines(piholes, at + 0.1, "cause=\"fails_often\"").size(), 2u) << at;
     }
     at += fails ? 2 : 15;
   }

@@ -142,7 +142,7 @@ TEST(Drift, EveryComponentOfTheRecordedPihole) {
   const std::map<std::string, std::size_t> sizes = {
       {"groups", 2}, {"lists", 4}, {"domains", 3}, {"clients", 1}, {"dns_hosts", 2},
       {"dns_cnames", 1}, {"upstreams", 1}, {"dhcp_hosts", 0}, {"dns_settings", 20},
-      {"server_settings", 6}, {"comments", 10}};
+      {"comments", 10}};
   for (auto& [name, size] : sizes) {
     EXPECT_EQ(all[name].items.size(), size) << name;
     EXPECT_GT(all[name].fingerprint, 0u) << name;
@@ -158,7 +158,7 @@ TEST(Drift, EveryComponentOfTheRecordedPihole) {
 TEST(Drift, IdsDatesAndOrderDoNotCount) {
   Household home;
   ConfigItems reference = PiholeOf(home, 0).items();
-  EXPECT_EQ(reference.size(), 11u);
+  EXPECT_EQ(reference.size(), 10u);
   for (unsigned seed = 1; seed < 500; ++seed)
     EXPECT_EQ(Differing(reference, PiholeOf(home, seed).items()), std::set<std::string>()) << seed;
 }
@@ -255,7 +255,7 @@ TEST(Drift, WhatIsNotUnderstoodIsAbsent) {
     return all;
   };
   const std::set<std::string> of_config = {"dhcp_hosts", "dns_cnames", "dns_hosts", "dns_settings",
-                                           "server_settings", "upstreams"};
+                                           "upstreams"};
   EXPECT_EQ(names({}), std::set<std::string>());
   EXPECT_EQ(names({JsonView(), JsonView(), JsonView(), JsonView(), config}), of_config);
   // Without the groups nobody knows what the others are in.

@@ -253,6 +253,40 @@ TEST(PiholeDifferences, CountOnEachPiholeThatClientsWouldUse) {
   EXPECT_EQ(WithoutA(SnapshotOf({kOpen, {}}, 0, "b")).after, After::kWorks) << "clients of the route do not use a";
 }
 
+// What would raise a ticket for the second Pi-hole.
+std::string Drift(const std::vector<Server>& servers, std::vector<std::string> accepted = {}) {
+  AcceptDifferences(std::move(accepted));
+  const PiholesSnapshot snapshot = SnapshotOf(servers);
+  const std::vector<std::string> names = snapshot.drift.Overdue("b", 1, snapshot.now);
+  AcceptDifferences({});
+  return Joined(names);
+}
+
+TEST(PiholeDrift, LeavesOutWhatIsHarmlessOrHasAnotherTicket) {
+  EXPECT_EQ(Drift({kOpen, {}}), "");
+  EXPECT_EQ(Drift({{}, kOpen}), "");
+  EXPECT_EQ(Drift({{}, {{{"dns.cache.size", "500"}, {"dns.ofTheNextVersion", "true"}}}}), "");
+  EXPECT_EQ(Drift({{}, {.names = 100}}), "") << "lists_not_loaded reports it";
+}
+
+TEST(PiholeDrift, IsAcceptedByTheNameThatItsTicketGives) {
+  const std::pair<std::string, Server> cases[] = {
+      {"misc.dnsmasq_lines", {{{"misc.dnsmasq_lines", R"(["address=/apps.lan/10.0.0.9"])"}}}},
+      {"dns.blocking.mode", {{{"dns.blocking.mode", "NX"}}}},
+      {"dns.rateLimit", {{{"dns.rateLimit.count", "100"}}}},
+      {"dns_hosts", {.entries = {{"dns_hosts", {"10.0.0.9 nas.lan"}}}}}};
+  for (auto& [name, changed] : cases) {
+    for (const auto& servers : {std::vector<Server>{changed, {}}, std::vector<Server>{{}, changed}}) {
+      EXPECT_EQ(Drift(servers), name);
+      EXPECT_EQ(Drift(servers, {name}), "");
+    }
+  }
+}
+
+TEST(PiholeDrift, TheFormerComponentIsStillAccepted) {
+  EXPECT_TRUE(PiholesFrom("piholes: [{name: a, dns: 10.0.0.2}]\ndrift: {components: [server_settings]}").ok());
+}
+
 TEST(PiholeDifferences, DoNotVanishWithTheApi) {
   EXPECT_EQ(WithoutA(SnapshotOf({kOpen, {}}, 3600)).why, "The settings of a cannot be read.");
 }

@@ -64,6 +64,13 @@ inline Outcomes Each(ProbeOutcome outcome) {
   return all;
 }
 
+// A look whose queries were all refused, as by a rate limit.
+inline PiholeEvidence Refused(double begin, const std::string& pihole) {
+  PiholeEvidence e = Dns(begin, pihole, Each(ProbeOutcome::kRefused));
+  for (auto& seen : std::get<DnsLook>(e.seen).probes) seen.refused = seen.refuses_us = true;
+  return e;
+}
+
 // A look of which nothing left this host.
 inline PiholeEvidence Unsent(double begin, const std::string& pihole) {
   PiholeEvidence e = Dns(begin, pihole, Each(ProbeOutcome::kUnreachable));

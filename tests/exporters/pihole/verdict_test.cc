@@ -279,7 +279,7 @@ TEST(PiholesVerdict, BlockingEveryNameIsAnOutageIfItResolvedThemBefore) {
     for (double at : {15, 16, 17}) Feed(piholes, Dns(at, "a", blocked));
     EXPECT_EQ(Up(piholes, 18, "all"), resolved ? "0" : "");
     EXPECT_EQ(State(piholes, 18, "a"), resolved ? "dns_dead" : "");
-    EXPECT_EQ(Lines(piholes, 18, resolved ? "blocks_everything" : "all_names_blocked").size(), 1u);
+    EXPECT_EQ(Lines(piholes, 18, resolved ? "blocks_everything" : "all_names_blocked").size(), 2u) << "the cause and its level";
     for (double at : {19, 20, 21}) Feed(piholes, Dns(at, "a"));
     EXPECT_EQ(Up(piholes, 22, "all"), "1");
     EXPECT_EQ(State(piholes, 22, "a"), "ok");
