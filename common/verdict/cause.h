@@ -24,7 +24,7 @@ struct Cause {
   std::string_view is;       // Follows the name of the affected server: "pg1: the disk is full".
   std::string_view do_now;   // Advice as a full sentence. Empty if only the runbook can give it.
   std::string_view runbook;  // The name of an alert.
-  FaultLevel level = FaultLevel::kDefect;
+  FaultLevel level;
   // The alert that fires if the fault lasts. A defect without one of its own names its exporter's *NeedsAttention.
   std::string_view alert = level == FaultLevel::kNote ? std::string_view() : runbook;
 };
