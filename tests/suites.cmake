@@ -125,6 +125,8 @@ checks(postgres-ha_probe release
 checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha/probe_versions_test
   $<TARGET_FILE:postgres-ha-exporter>)
 set_tests_properties(postgres-ha_probe_versions PROPERTIES TIMEOUT 3600)
+checks(newest_servers release COMMAND ${tests}/lab/run-newest ${PROJECT_BINARY_DIR})
+set_tests_properties(newest_servers PROPERTIES TIMEOUT 3600)
 checks(maintenance_judge tests/maintenance COMMAND ${tests}/maintenance/judge_test.py)
 checks(fake_pihole tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_test)
 checks(fake_pihole_dns tests/lab/fake_pihole COMMAND ${tests}/lab/pihole_dns_test)
