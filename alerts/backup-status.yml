@@ -208,7 +208,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The value 0 means that a successful drill did not measure what its objective limits.
       - alert: BackupDrillObjective
         expr: >-
           (
@@ -219,19 +218,6 @@ groups:
             max by (namespace, env, environment, team, drill) (backup_drill_lost_seconds)
             > max by (namespace, env, environment, team, drill) (backup_drill_lost_objective_seconds)
           )
-          or (
-            1 - min by (namespace, env, environment, team, drill) (backup_drill_success) == 0
-            and on (namespace, env, environment, team, drill) (
-              (
-                backup_drill_lost_objective_seconds
-                unless on (namespace, env, environment, team, drill) backup_drill_lost_seconds
-              )
-              or (
-                backup_drill_restore_objective_seconds
-                unless on (namespace, env, environment, team, drill) backup_drill_restore_seconds
-              )
-            )
-          )
         for: 1m
         keep_firing_for: 2m
         labels:
@@ -240,9 +226,7 @@ groups:
           component: backup
           site: all
         annotations:
-          summary: >-
-            {{ $labels.drill }}: the last drill {{ if eq $value 0.0 }}did not measure its RTO or RPO{{ else }}exceeded its
-            RTO or RPO, with {{ $value | humanizeDuration }}{{ end }}
+          summary: "{{ $labels.drill }}: the last drill exceeded its RTO or RPO, with {{ $value | humanizeDuration }}"
           description: >-
             The drill succeeded, but in an emergency the data might be restored too late, or be too old. See `rto` and `rpo`
             of the drill.
@@ -499,12 +483,22 @@ groups:
             )
           )
 
+      # BackupCopiesLate reports an empty repository of pgBackRest beside others.
       - alert: BackupPlaceUnreadable
         expr: >-
           max by (namespace, env, environment, team, backup, place, target_site) (
             backup_place_state{state="ok"}
             or label_replace(
-              label_replace(backup_pgbackrest_state{state="ok"}, "place", "pgBackRest", "", ""),
+              label_replace(
+                backup_pgbackrest_state{state="ok"}
+                unless on (namespace, env, environment, team, backup) (
+                  backup_pgbackrest_state{state="not_found"} == 1
+                  and on (namespace, env, environment, team, backup) (
+                    backup_copies{place=~"pgBackRest repo.+",state="late"} > 0
+                  )
+                ),
+                "place", "pgBackRest", "", ""
+              ),
               "target_site", "all", "", ""
             )
             or backup:wal_archive_state{state="ok"}

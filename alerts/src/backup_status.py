@@ -160,9 +160,12 @@ RULES: list[Rule] = [
               backup_wal_state{state=~"ok|not_found"}, "place", "the WAL archive", "", ""), "target_site", "all", "", ""))"""),
     alert(
         "BackupPlaceUnreadable", P2, for_="15m", site=TARGET_SITE,
+        why="BackupCopiesLate reports an empty repository of pgBackRest beside others.",
         expr="""
             max by (backup, place, target_site) (backup_place_state{state="ok"}
-            or label_replace(label_replace(backup_pgbackrest_state{state="ok"},
+            or label_replace(label_replace(backup_pgbackrest_state{state="ok"}
+              unless on (backup) (backup_pgbackrest_state{state="not_found"} == 1
+                and on (backup) backup_copies{place=~"pgBackRest repo.+",state="late"} > 0),
               "place", "pgBackRest", "", ""), "target_site", "all", "", "")
             or backup:wal_archive_state{state="ok"}) == 0""",
         summary="""
@@ -197,18 +200,12 @@ RULES: list[Rule] = [
 
     alert(
         "BackupDrillObjective", P2, for_="1m",
-        why="The value 0 means that a successful drill did not measure what its objective limits.",
         expr="""
             max by (drill) (backup_drill_restore_seconds)
             > on (drill) max by (drill) (backup_drill_restore_objective_seconds)
             or max by (drill) (backup_drill_lost_seconds)
-            > on (drill) max by (drill) (backup_drill_lost_objective_seconds)
-            or 1 - min by (drill) (backup_drill_success) == 0
-            and on (drill) (backup_drill_lost_objective_seconds unless on (drill) backup_drill_lost_seconds
-              or backup_drill_restore_objective_seconds unless on (drill) backup_drill_restore_seconds)""",
-        summary="""
-            {{ $labels.drill }}: the last drill {{ if eq $value 0.0 }}did not measure its RTO or RPO{{ else }}exceeded
-            its RTO or RPO, with {{ $value | humanizeDuration }}{{ end }}""",
+            > on (drill) max by (drill) (backup_drill_lost_objective_seconds)""",
+        summary="{{ $labels.drill }}: the last drill exceeded its RTO or RPO, with {{ $value | humanizeDuration }}",
         description="""
             The drill succeeded, but in an emergency the data might be restored too late, or be too old. See `rto`
             and `rpo` of the drill.""",

@@ -438,32 +438,14 @@ tests:
               summary: "b: the last drill exceeded its RTO or RPO, with 2h 0m 0s"
       - {eval_time: 9m, alertname: BackupDrillObjective}
 
-  - name: "BackupDrillObjective: a without a data age and b without a duration fire; c failed, d measured, e without
-      objectives are quiet"
+  - name: "BackupPlaceUnreadable: an empty second repository gives only the ticket for copies"
     interval: 15s
     input_series:
-      - {series: 'backup_drill_success{drill="a"}', values: 1x20}
-      - {series: 'backup_drill_lost_objective_seconds{drill="a"}', values: 3600x20}
-      - {series: 'backup_drill_success{drill="b"}', values: 1x20}
-      - {series: 'backup_drill_restore_objective_seconds{drill="b"}', values: 1800x20}
-      - {series: 'backup_drill_success{drill="c"}', values: 0x20}
-      - {series: 'backup_drill_lost_objective_seconds{drill="c"}', values: 3600x20}
-      - {series: 'backup_drill_success{drill="d"}', values: 1x20}
-      - {series: 'backup_drill_lost_objective_seconds{drill="d"}', values: 3600x20}
-      - {series: 'backup_drill_lost_seconds{drill="d"}', values: 0x20}
-      - {series: 'backup_drill_restore_objective_seconds{drill="d"}', values: 1800x20}
-      - {series: 'backup_drill_restore_seconds{drill="d"}', values: 60x20}
-      - {series: 'backup_drill_success{drill="e"}', values: 1x20}
+      - {series: 'backup_pgbackrest_state{backup="a",state="ok"}', values: 0x80}
+      - {series: 'backup_pgbackrest_state{backup="a",state="not_found"}', values: 1x80}
+      - {series: 'backup_copies{backup="a",place="pgBackRest repo2",target_site="all",state="late"}', values: 1x80}
     alert_rule_test:
-      - eval_time: 2m
-        alertname: BackupDrillObjective
-        exp_alerts:
-          - exp_labels: {drill: a, severity: warning, priority: P2, component: backup, site: all}
-            exp_annotations:
-              summary: "a: the last drill did not measure its RTO or RPO"
-          - exp_labels: {drill: b, severity: warning, priority: P2, component: backup, site: all}
-            exp_annotations:
-              summary: "b: the last drill did not measure its RTO or RPO"
+      - {eval_time: 18m, alertname: BackupPlaceUnreadable}
 
   - name: "ServiceNameConflict: two hosts call their backups a; b is one folder that is copied with a delay, and c has two places"
     interval: 15s

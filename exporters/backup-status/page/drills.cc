@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <tuple>
 
 #include "common/metric_table.h"
 #include "common/verdict/words.h"
@@ -48,12 +49,32 @@ const MetricTable<RunReport, 1> kOfFinishedDrill(
         {"backup_drill_tables", Type::kGauge, "Tables that the last drill restored.", &RunReport::tables},
     });
 
+std::optional<Problem> ObjectiveProblem(const DrillOptions& drill, const RunReport& report) {
+  if (report.started == 0) return std::nullopt;
+  std::optional<Problem> unmeasured;
+  for (const auto& [key, objective, measured] : {std::tuple("rto", ObjectiveSeconds(drill.rto), report.restore_seconds),
+                                                 std::tuple("rpo", ObjectiveSeconds(drill.rpo), Lost(report))}) {
+    if (objective && measured > objective)
+      return Problem{&cause::kDrillObjective,
+                     "The drill " + drill.name + " exceeded its " + key,
+                     "It measured " + InWords(*measured) + ", and the objective is " + InWords(*objective) + ".",
+                     {}};
+    if (objective && !measured)
+      unmeasured = {&cause::kDrillUnmeasured,
+                    "The drill " + drill.name + " did not measure its " + key,
+                    "",
+                    {{"Do now", "Let the drill report that figure, or remove the objective."}}};
+  }
+  return unmeasured;
+}
+
 }  // namespace
 
-void AddMetrics(const std::vector<DrillSnapshot>& drills, Samples& out) {
+void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Samples& out) {
   for (const DrillSnapshot& drill : drills) {
     const std::string& name = drill.options.name;
     kOfDrillOptions.Add(out, {name}, drill.options);
+    if (const auto problem = ProblemOf(drill, now)) ShowCauses("backup", name, {{problem->cause}}, out);
     if (!drill.report) continue;
     if (drill.report->last_success > 0) out.Add(kLastWorked, {name}, drill.report->last_success);
     if (drill.report->started != 0) kOfFinishedDrill.Add(out, {name}, *drill.report);
@@ -77,31 +98,25 @@ std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_report
   return NewestFirst(std::move(events));
 }
 
-std::optional<ReportCard> ProblemCardOf(const DrillSnapshot& drill, const Now& now) {
+std::optional<Problem> ProblemOf(const DrillSnapshot& drill, const Now& now) {
   const std::string name = "drill " + drill.options.name;
   const RunReport report = drill.report.value_or(RunReport());
   if (report.failed())
-    return ReportCard{Grade::kWarn,
-                      "The " + name + " failed",
-                      "It ended " + AgoText(report.ended(), now) + ".",
-                      {{"Why", report.message.empty() ? "Unknown. See the log of the drill." : report.message}},
-                      "BackupDrillFailed"};
+    return Problem{&cause::kDrillFailed,
+                   "The " + name + " failed",
+                   "It ended " + AgoText(report.ended(), now) + ".",
+                   {{"Why", report.message.empty() ? "Unknown. See the log of the drill." : report.message}}};
   if (!drill.is_readable)
-    return ReportCard{Grade::kUnknown,
-                      "The result of the " + name + " is unknown",
-                      "The exporter has no current reading of its report.",
-                      {},
-                      "BackupDrillOverdue"};
+    return Problem{&cause::kDrillOverdue,
+                   "The result of the " + name + " is unknown",
+                   "The exporter has no current reading of its report.",
+                   {}};
   if (report.last_success == 0)
-    return ReportCard{Grade::kWarn,
-                      "The " + name + " has not succeeded yet",
-                      "",
-                      {{"Do now", "Run the drill."}},
-                      "BackupDrillOverdue"};
-  if (now.unix_seconds - report.last_success <= Seconds(drill.options.max_age)) return std::nullopt;
-  return ReportCard{Grade::kWarn,
-                    "The " + name + " is overdue",
-                    "It last succeeded " + AgoText(report.last_success, now) + ".",
-                    {{"Do now", "Run the drill."}},
-                    "BackupDrillOverdue"};
+    return Problem{&cause::kDrillOverdue, "The " + name + " has not succeeded yet", "", {{"Do now", "Run the drill."}}};
+  if (now.unix_seconds - report.last_success <= Seconds(drill.options.max_age))
+    return ObjectiveProblem(drill.options, report);
+  return Problem{&cause::kDrillOverdue,
+                 "The " + name + " is overdue",
+                 "It last succeeded " + AgoText(report.last_success, now) + ".",
+                 {{"Do now", "Run the drill."}}};
 }

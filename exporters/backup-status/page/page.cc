@@ -33,6 +33,8 @@ void CaveatLog::Update(const BackupSnapshot& backup) {
 void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out) {
   AddBackupMetrics(backup, out);
   AddSourceMetrics(backup, out);
+  for (const Problem& problem : ProblemsOf(backup, now))
+    ShowCauses("backup", backup.options.name, {{problem.cause}}, out);
   ShowForecasts(ForecastsOf(backup, now), out);
 }
 
@@ -50,7 +52,7 @@ std::shared_ptr<BackupBoard> MakeBoard(Backup evaluator) {
 
 std::shared_ptr<DrillsBoard> MakeBoard(Drills evaluator) {
   Renderer<Drills> renderer{
-      [](const Drills& drills, const Now& now, Samples& out) { AddMetrics(drills.Snapshot(now), out); },
+      [](const Drills& drills, const Now& now, Samples& out) { AddMetrics(drills.Snapshot(now), now, out); },
       [](const Drills&, const Now&) { return std::vector<Report>(); },
       [](const Drills& drills, const Now&) { return EventsOf(drills.reports()); }};
   return std::make_shared<DrillsBoard>(std::move(evaluator), std::move(renderer));

@@ -8,6 +8,7 @@
 #include "common/metric.h"
 #include "common/verdict/board.h"
 #include "common/verdict/report.h"
+#include "exporters/backup-status/causes.h"
 #include "exporters/backup-status/verdict/drills.h"
 #include "exporters/backup-status/verdict/snapshot.h"
 #include "exporters/backup-status/verdict/verdict.h"
@@ -21,8 +22,8 @@ using DrillsBoard = Board<Drills>;
 std::shared_ptr<BackupBoard> MakeBoard(Backup backup);
 std::shared_ptr<DrillsBoard> MakeBoard(Drills drills);
 
-void AddMetrics(const std::vector<DrillSnapshot>& drills, Samples& out);
-// Adds the two groups below, and the forecasts.
+void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Samples& out);
+// Adds the two groups below, the causes and the forecasts.
 void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out);
 
 // Runs, files and recovery points.
@@ -43,6 +44,19 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
 // States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
 std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
 
+// A cause, with its details and advice for the status page.
+struct Problem {
+  const Cause* cause;
+  std::string title;
+  std::string lead;
+  decltype(ReportCard::rows) rows;
+  bool hides_backups = false;  // Because of it, the exporter cannot tell whether they would restore.
+
+  ReportCard Card(bool has_no_backup = false) const;
+};
+// The most urgent comes first.
+std::vector<Problem> ProblemsOf(const BackupSnapshot& backup, const Now& now);
+
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
 // Returns the details of the state of a file, or "".
@@ -55,8 +69,8 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now);
 
 // One event for the last report of each drill.
 std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_reports);
-// Returns nothing if the drill has succeeded recently enough.
-std::optional<ReportCard> ProblemCardOf(const DrillSnapshot& drill, const Now& now);
+// Returns nothing if the drill has succeeded recently enough, and within its objectives.
+std::optional<Problem> ProblemOf(const DrillSnapshot& drill, const Now& now);
 
 // The status page for all backups and drills, with the most urgent problem first. Their boards provide the metrics and
 // the log.

@@ -1,8 +1,15 @@
+#include <algorithm>
+
 #include "common/system/internal_error.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
 
 namespace {
+
+// These repeat the defaults of BackupWalOld and BackupUnchecked.
+constexpr double kWalWaitSeconds = 900;
+constexpr std::uint64_t kWalWaitingSegments = 2;
+constexpr double kUncheckedSeconds = 86'400;
 
 std::string AgoAt(double unix_seconds, const Now& now) {
   return AgoText(unix_seconds, now) + " (at " + ClockText(unix_seconds, now) + ")";
@@ -17,11 +24,11 @@ std::string AsConfiguredPattern(const std::string& name) {
 }
 
 // Files that are unread or opaque may be good, so "never" would be a guess then.
-void AddLastGood(const BackupSnapshot& backup, const Now& now, ReportCard& card) {
+void AddLastGood(const BackupSnapshot& backup, const Now& now, Problem& problem) {
   if (backup.last_success_at)
-    card.rows.emplace_back("Last good", AgoAt(*backup.last_success_at, now));
+    problem.rows.emplace_back("Last good", AgoAt(*backup.last_success_at, now));
   else if (backup.recovery.has_valid_backup.IsNo() || backup.options.HasOnlyReports())
-    card.rows.emplace_back("Last good", "never");
+    problem.rows.emplace_back("Last good", "never");
 }
 
 std::string StandbyLead(const OldData& old, const Now& now) {
@@ -47,88 +54,80 @@ std::string WhyNoBackup(const BackupSnapshot& backup) {
   return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
 }
 
-std::optional<ReportCard> RunCard(const BackupSnapshot& backup, const Now& now) {
+std::optional<Problem> RunProblem(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
   const bool failed = backup.last_run && backup.last_run->failed();
   const bool none_left = backup.recovery.has_valid_backup.IsNo();
   const std::optional<double> last = backup.last_success_at ? backup.last_success_at : backup.last_file_at;
   if (none_left && backup.has_earlier_cluster && !failed)
-    return ReportCard{
-        Grade::kDown,
-        "The present cluster of " + name + " has no backup",
-        "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
-        {{"Do now", "Make a full backup."}},
-        "BackupNoneLeft"};
+    return Problem{&cause::kNoValidBackup,
+                   "The present cluster of " + name + " has no backup",
+                   "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
+                   {{"Do now", "Make a full backup."}}};
   if (const auto& wal = backup.lacked_wal; wal && none_left && !failed)
-    return ReportCard{
-        Grade::kDown,
+    return Problem{
+        &cause::kNoValidBackup,
         "No backup of " + name + " has the WAL that it needs",
         wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
         {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
-         {"Do now", "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}},
-        "BackupNoneLeft"};
+         {"Do now", "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
   if (none_left && last && !failed)
-    return ReportCard{
-        Grade::kDown,
+    return Problem{
+        &cause::kNoValidBackup,
         "No backup of " + name + " is left",
         "Backups existed, but they have disappeared, or so has the WAL that they need.",
         {{"Last backup", AgoAt(*last, now)},
-         {"Do now", "Check that the backup disk is mounted, and find what deleted the files. Then make a new backup."}},
-        "BackupNoneLeft"};
+         {"Do now",
+          "Check that the backup disk is mounted, and find what deleted the files. Then make a new backup."}}};
 
   const auto& due = backup.punctuality;
   const bool overdue = due && now.unix_seconds > due->deadline;
   if (failed) {
-    // While an earlier backup can be restored, a failed run is only a warning until the next one is overdue.
-    const bool is_covered = !none_left && backup.last_success_at && !overdue;
     const std::string reason = FailureReasonOf(backup);
-    ReportCard card{is_covered ? Grade::kWarn : Grade::kDown,
+    Problem problem{&cause::kRunFailed,
                     "The backup of " + name + " failed",
                     "The last run ended " + AgoAt(backup.last_run->end, now) + ".",
-                    {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}},
-                    "BackupFailed"};
-    AddLastGood(backup, now, card);
-    if (due) card.rows.emplace_back(overdue ? "Overdue since" : "Needed by", ClockText(due->deadline, now));
-    card.rows.emplace_back("Do now", "Fix the cause, then start the backup again.");
+                    {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
+    AddLastGood(backup, now, problem);
+    if (due) problem.rows.emplace_back(overdue ? "Overdue since" : "Needed by", ClockText(due->deadline, now));
+    problem.rows.emplace_back("Do now", "Fix the cause, then start the backup again.");
     if (backup.last_run->outcome == LastRun::kMissingDatabase)
-      card.rows.emplace_back("If it is gone for good", "Add " + AsConfiguredPattern(backup.last_run->file.file.name) +
-                                                           " to files.retired, and reload the exporter.");
-    return card;
+      problem.rows.emplace_back("If it is gone for good", "Add " +
+                                                              AsConfiguredPattern(backup.last_run->file.file.name) +
+                                                              " to files.retired, and reload the exporter.");
+    return problem;
   }
   if (none_left && !overdue) {
-    ReportCard card{Grade::kDown, "There is no backup of " + name, "", {}, "BackupNoneLeft"};
+    Problem problem{&cause::kNoValidBackup, "There is no backup of " + name, "", {}};
     const absl::Status& source =
         (backup.places.empty() ? backup.pgbackrest_health : backup.places.at(0).health).value().status;
     if (!source.ok())
-      card.rows.emplace_back("Why", source.message());
+      problem.rows.emplace_back("Why", source.message());
     else if (!backup.places.empty())
-      card.rows.emplace_back("Why", WhyNoBackup(backup));
-    card.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
-    return card;
+      problem.rows.emplace_back("Why", WhyNoBackup(backup));
+    problem.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
+    return problem;
   }
   if (!overdue) return std::nullopt;
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld && old->is_of_standby)
-    return ReportCard{Grade::kDown,
-                      "The data in the backup of " + name + " is old",
-                      StandbyLead(*old, now),
-                      {{"Do now", "Check why that standby has stopped replaying. Until then, back up the primary."}},
-                      "BackupMissed"};
+    return Problem{&cause::kRunOverdue,
+                   "The data in the backup of " + name + " is old",
+                   StandbyLead(*old, now),
+                   {{"Do now", "Check why that standby has stopped replaying. Until then, back up the primary."}}};
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld)
-    return ReportCard{
-        Grade::kDown,
+    return Problem{
+        &cause::kRunOverdue,
         "The data in the backup of " + name + " is old",
         old->file + " is new, but the data in it is from " + AgoAt(old->data_at, now) + ".",
         {{"Do now", "Check why the snapshot or dump that is copied is no longer renewed."},
-         {"If nothing has changed since", "Save a new snapshot before each copy, or raise files.max_data_age."}},
-        "BackupMissed"};
-  ReportCard card{Grade::kDown,
+         {"If nothing has changed since", "Save a new snapshot before each copy, or raise files.max_data_age."}}};
+  Problem problem{last ? &cause::kRunOverdue : &cause::kFirstRunOverdue,
                   "The backup of " + name + " is overdue",
                   "It should have been complete " + AgoAt(due->deadline, now) + ".",
-                  {},
-                  last ? "BackupMissed" : "BackupNeverSucceeded"};
-  AddLastGood(backup, now, card);
-  card.rows.emplace_back("Do now", "Check whether it is still running. If not, start it.");
-  return card;
+                  {}};
+  AddLastGood(backup, now, problem);
+  problem.rows.emplace_back("Do now", "Check whether it is still running. If not, start it.");
+  return problem;
 }
 
 std::string StrayTimelineAdvice(const std::string& timeline) {
@@ -137,60 +136,55 @@ std::string StrayTimelineAdvice(const std::string& timeline) {
          "'current'.";
 }
 
-std::optional<ReportCard> WalCard(const BackupSnapshot& backup, const Now& now) {
+std::optional<Problem> WalProblem(const BackupSnapshot& backup, const Now& now) {
   if (!backup.wal) return std::nullopt;
   const std::string& name = backup.options.name;
   const WalChain& chain = *backup.wal;
   if (const auto& base = chain.stranded; base && !base->is_foreign && base->timeline < chain.timeline) {
     const std::string highest = "timeline " + std::to_string(chain.timeline);
-    return ReportCard{
-        Grade::kDown,
-        "The newest backup of " + name + " does not lead to the newest timeline",
-        "It is on timeline " + std::to_string(base->timeline) + ", and " + highest +
-            " branched off before it. A recovery follows the highest timeline by default, and then fails.",
-        {{"If the primary is on " + highest, "Make a new base backup."},
-         {"If it is not", StrayTimelineAdvice(highest)}},
-        "BackupWalGap"};
+    return Problem{&cause::kWalGap,
+                   "The newest backup of " + name + " does not lead to the newest timeline",
+                   "It is on timeline " + std::to_string(base->timeline) + ", and " + highest +
+                       " branched off before it. A recovery follows the highest timeline by default, and then fails.",
+                   {{"If the primary is on " + highest, "Make a new base backup."},
+                    {"If it is not", StrayTimelineAdvice(highest)}}};
   }
   if (chain.stranded && chain.stranded->is_foreign)
-    return ReportCard{Grade::kDown,
-                      name + " cannot be recovered to a point in time",
-                      "The WAL archive and the base backups are of clusters with different system identifiers.",
-                      {{"Do now", "Check pg_stat_archiver on the primary. Then make a new base backup."}},
-                      "BackupWalGap"};
+    return Problem{&cause::kWalGap,
+                   name + " cannot be recovered to a point in time",
+                   "The WAL archive and the base backups are of clusters with different system identifiers.",
+                   {{"Do now", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
   if (chain.dead_end) {
     const std::string highest = "timeline " + std::to_string(*chain.dead_end);
-    return ReportCard{
-        Grade::kDown,
-        "A recovery of " + name + " would not reach the newest WAL",
-        "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
-        {{"If the primary is on " + highest, "Stop the former primary, and make a new base backup."},
-         {"If it is not", StrayTimelineAdvice(highest)}},
-        "BackupWalGap"};
+    return Problem{&cause::kWalGap,
+                   "A recovery of " + name + " would not reach the newest WAL",
+                   "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
+                   {{"If the primary is on " + highest, "Stop the former primary, and make a new base backup."},
+                    {"If it is not", StrayTimelineAdvice(highest)}}};
   }
   if (chain.missing > 0) {
     const auto& limit = backup.wal_recovery_point;
-    ReportCard card{
-        Grade::kDown,
+    Problem problem{
+        &cause::kWalGap,
         name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
         std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
             " missing from the WAL archive.",
-        {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}},
-        "BackupWalGap"};
-    if (chain.lacks_history) card.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
+        {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}}};
+    if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
     if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
-      card.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
-    return card;
+      problem.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
+    return problem;
   }
-  if (now.unix_seconds - chain.newest <= Seconds(backup.options.wal.value().max_age)) return std::nullopt;
-  return ReportCard{Grade::kDown,
-                    "WAL archiving of " + name + " has stopped",
-                    "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
-                    {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."}},
-                    "BackupWalOld"};
+  const double age = now.unix_seconds - chain.newest;
+  const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
+  if (age <= Seconds(backup.options.wal.value().max_age) && !segments_wait) return std::nullopt;
+  return Problem{&cause::kWalOld,
+                 "WAL archiving of " + name + " has stopped",
+                 "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
+                 {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."}}};
 }
 
-std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& now) {
+std::optional<Problem> SourceProblem(const BackupSnapshot& backup, const Now& now) {
   std::vector<std::pair<std::string, const std::optional<SourceHealth>*>> sources;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
     sources.emplace_back("place " + backup.options.places.at(i).name, &backup.places.at(i).health);
@@ -201,75 +195,110 @@ std::optional<ReportCard> SourceCard(const BackupSnapshot& backup, const Now& no
   for (auto& [source, field] : sources) {
     const std::optional<SourceHealth>& health = *field;
     if (!health || health->status.ok()) continue;
-    const bool is_main_source = field == sources.at(0).second;
+    // CopiesProblem() reports an empty repository beside others.
+    if (field == &backup.pgbackrest_health && absl::IsNotFound(health->status) && !backup.repositories.empty())
+      continue;
     const std::string why = health->hung_since ? "No poll has returned since " + ClockText(*health->hung_since, now) +
                                                      ". A network mount may be hanging."
                                                : std::string(health->status.message());
-    ReportCard card{
-        is_main_source ? Grade::kUnknown : Grade::kWarn,
+    Problem problem{
+        &cause::kSourceUnreadable,
         (absl::IsNotFound(health->status) ? "The exporter finds nothing in " : "The exporter cannot read ") + source +
             " of " + backup.options.name,
         "",
-        {{"Why", why}},
-        "BackupPlaceUnreadable"};
+        {{"Why", why}}};
+    problem.hides_backups = field == sources.at(0).second;
     if (field == &backup.wal_health && absl::IsNotFound(health->status)) {
-      card.lead = "No recovery can go beyond a base backup.";
-      card.rows.emplace_back("Do now",
-                             "Check archive_mode and pg_stat_archiver on the primary, and that "
-                             "archive_command writes to the place that `wal` names.");
+      problem.lead = "No recovery can go beyond a base backup.";
+      problem.rows.emplace_back("Do now",
+                                "Check archive_mode and pg_stat_archiver on the primary, and that "
+                                "archive_command writes to the place that `wal` names.");
     }
-    AddLastGood(backup, now, card);
-    return card;
+    AddLastGood(backup, now, problem);
+    return problem;
   }
   return std::nullopt;
 }
 
-std::optional<ReportCard> UnreadableCard(const BackupSnapshot& backup, const Now&) {
+std::optional<Problem> UnreadableProblem(const BackupSnapshot& backup, const Now&) {
   if (!backup.last_run || backup.last_run->file.state != FileState::kUnreadable) return std::nullopt;
   const FileRecord& file = backup.last_run->file;
-  ReportCard card{Grade::kUnknown,
+  Problem problem{&cause::kBackupUnreadable,
                   "It is unknown whether " + backup.options.name + " could be restored",
                   "The exporter could not verify " + file.file.name + ", and will try again.",
-                  {{"Why", NoteOf(file)}},
-                  "BackupUnreadable"};
+                  {{"Why", NoteOf(file)}}};
+  problem.hides_backups = true;
   if (file.kind == FindingKind::kNeedsArchive) {
-    card.lead = "No server starts from " + file.file.name + " without the WAL that was written during the backup.";
-    card.rows.emplace_back("Do now", "Configure the archive as `wal`, or run pg_basebackup with -X stream.");
+    problem.lead = "No server starts from " + file.file.name + " without the WAL that was written during the backup.";
+    problem.rows.emplace_back("Do now", "Configure the archive as `wal`, or run pg_basebackup with -X stream.");
   }
   if (file.kind == FindingKind::kDenied && !backup.options.access_advice.empty())
-    card.rows.emplace_back("Do now", backup.options.access_advice);
+    problem.rows.emplace_back("Do now", backup.options.access_advice);
   if (file.kind == FindingKind::kBadChecksumFile)
-    card.rows.emplace_back("Do now", "Write the checksum file again, or delete it.");
-  return card;
+    problem.rows.emplace_back("Do now", "Write the checksum file again, or delete it.");
+  return problem;
 }
 
-std::optional<ReportCard> RedundancyCard(const BackupSnapshot& backup, const Now&) {
+std::optional<Problem> CopiesProblem(const BackupSnapshot& backup, const Now&) {
   const BackupOptions& options = backup.options;
   for (std::size_t i = 0; i < backup.places.size(); ++i) {
     const auto& copies = backup.places.at(i).copies;
     if (!copies || copies->late + copies->different == 0) continue;
-    return ReportCard{Grade::kWarn,
-                      "The copies of " + options.name + " in " + options.places.at(i).name + " are incomplete",
-                      "",
-                      {{"Late", std::to_string(copies->late)},
-                       {"Different", std::to_string(copies->different)},
-                       {"Do now", "Check the job that copies the backups."}},
-                      "BackupCopiesLate"};
+    return Problem{&cause::kCopiesLate,
+                   "The copies of " + options.name + " in " + options.places.at(i).name + " are incomplete",
+                   "",
+                   {{"Late", std::to_string(copies->late)},
+                    {"Different", std::to_string(copies->different)},
+                    {"Do now", "Check the job that copies the backups."}}};
   }
   for (auto& [repository, copies] : backup.repositories)
     if (copies.late + copies.different > 0)
-      return ReportCard{Grade::kWarn,
-                        repository + " has no current backup of " + options.name,
-                        copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
-                                        : "Its newest backup would not restore the present cluster.",
-                        {{"Do now", "Check the job that backs up to that repository, and make a full backup there."}},
-                        "BackupCopiesLate"};
+      return Problem{&cause::kCopiesLate,
+                     repository + " has no current backup of " + options.name,
+                     copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
+                                     : "Its newest backup would not restore the present cluster.",
+                     {{"Do now", "Check the job that backs up to that repository, and make a full backup there."}}};
+  return std::nullopt;
+}
+
+std::optional<Problem> RetentionProblem(const BackupSnapshot& backup, const Now&) {
+  const BackupOptions& options = backup.options;
   if (!backup.retained_seconds || *backup.retained_seconds >= Seconds(options.retention)) return std::nullopt;
-  return ReportCard{Grade::kWarn,
-                    "The backups of " + options.name + " reach back only " + RoundedInWords(*backup.retained_seconds),
-                    "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
-                    {{"Do now", "Check whether a clean-up job deletes them too early."}},
-                    "BackupRetention"};
+  return Problem{&cause::kShortRetention,
+                 "The backups of " + options.name + " reach back only " + RoundedInWords(*backup.retained_seconds),
+                 "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
+                 {{"Do now", "Check whether a clean-up job deletes them too early."}}};
+}
+
+std::optional<Problem> SpaceProblem(const BackupSnapshot& backup, const Now&) {
+  for (std::size_t i = 0; i < backup.places.size(); ++i) {
+    const auto& listing = backup.places.at(i).listing;
+    if (!listing || !listing->space || listing->space->free_bytes >= backup.next_run_bytes.value_or(0)) continue;
+    return Problem{
+        &cause::kNoSpace,
+        "The next backup of " + backup.options.name + " will not fit into " + backup.options.places.at(i).name,
+        "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " +
+            BytesInWords(listing->space->free_bytes) + " are free.",
+        {{"Do now", "Free some space, or enlarge the file system."}}};
+  }
+  return std::nullopt;
+}
+
+std::optional<Problem> UncheckedProblem(const BackupSnapshot& backup, const Now& now) {
+  const BackupOptions& options = backup.options;
+  if (backup.unchecked_since && now.unix_seconds - *backup.unchecked_since > kUncheckedSeconds)
+    return Problem{&cause::kBackupUnchecked,
+                   "No backup of " + options.name + " has been verified for a day",
+                   "The newest file is still being written, or is waiting to be read.",
+                   {}};
+  const bool has_no_report = backup.report_health && backup.report_health->status.ok() && !backup.running.has_value();
+  if (!options.HasOnlyReports() || options.wal || options.schedule.given() || backup.last_run || !has_no_report)
+    return std::nullopt;
+  return Problem{.cause = &cause::kNothingToCheck,
+                 .title = "No run of " + options.name + " has reported yet",
+                 .lead = "",
+                 .rows = {{"Do now", "Run the backup through sentinel-backup-run, and configure its schedule."}},
+                 .hides_backups = true};
 }
 
 ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
@@ -280,28 +309,24 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
     return card;
   }
   const FileRecord& file = backup.last_run->file;
-  // Encryption is intended, so there is nothing to attend to. Whether it would restore remains unknown.
-  if (backup.last_run->outcome == LastRun::kUnverified && file.kind == FindingKind::kEncrypted)
+  // An opaque format is intended, so there is nothing to attend to. Whether it would restore remains unknown.
+  if (backup.last_run->outcome == LastRun::kUnverified)
     return {Grade::kGood,
             "The backup of " + name + " was made",
             "",
-            {{"Not checked",
-              file.file.name + " is " + file.note + ". Only a restore can show that its contents are intact."}},
-            ""};
-  if (backup.last_run->outcome == LastRun::kUnverified)
-    return {Grade::kUnknown,
-            "The backup of " + name + " was made, but cannot be verified",
-            "Its schedule, size, copies and retention are checked. Only a restore drill can show that it restores.",
-            {{"Why", file.file.name + " is " + (file.note.empty() ? "in an unknown format" : NoteOf(file)) + "."}},
+            {{"Not checked", file.file.name + " is " + (file.note.empty() ? "in an unknown format" : NoteOf(file)) +
+                                 ". Only a restore can show that its contents are intact."}},
             ""};
   const std::optional<OldData>& old_data = backup.old_data;
   if (old_data && old_data->judgement == OldData::kUndecided)
-    return {Grade::kUnknown,
-            "It is unknown whether the data in the backup of " + name + " is current",
-            StandbyLead(*old_data, now) + " Either the primary has been quiet, or the standby has stopped replaying.",
-            {{"Do now", "Compare pg_last_wal_replay_lsn() on the standby with pg_current_wal_lsn() on the primary."},
-             {"To tell them apart", "Configure the archive as `wal`, or else set files.max_data_age for an alert."}},
-            ""};
+    return {
+        Grade::kGood,
+        "The backup of " + name + " was made",
+        "",
+        {{"Not checked", "It is unknown whether the data is current. " + StandbyLead(*old_data, now) +
+                             " Either the primary has been quiet, or the standby has stopped replaying. To tell them "
+                             "apart, configure the archive as `wal`, or else set files.max_data_age for an alert."}},
+        ""};
   ReportCard card{Grade::kGood, "The backup of " + name + " is good", "", {}, ""};
   if (old_data && old_data->is_of_standby) card.rows.emplace_back("Note", StandbyLead(*old_data, now));
   if (auto& old = backup.not_renewed; !old.empty())
@@ -341,11 +366,31 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
   }
 }
 
+std::vector<Problem> ProblemsOf(const BackupSnapshot& backup, const Now& now) {
+  std::vector<Problem> problems;
+  for (auto find : {RunProblem, WalProblem, SourceProblem, UnreadableProblem, UncheckedProblem, CopiesProblem,
+                    RetentionProblem, SpaceProblem})
+    if (auto problem = find(backup, now)) problems.push_back(*std::move(problem));
+  // Any other problem may be due to the same damage. A caveat names the backups.
+  auto is_broken = [](const PgbackrestBackup& set) { return IsBroken(set.data.state); };
+  if (problems.empty() && backup.pgbackrest && std::ranges::any_of(backup.pgbackrest->backups, is_broken))
+    problems.push_back({&cause::kOlderBackupBroken,
+                        "An older backup of " + backup.options.name + " would not restore",
+                        "",
+                        {{"Do now", "Find what damaged it. Then remove it with pgbackrest expire --set."}}});
+  return problems;
+}
+
+ReportCard Problem::Card(bool has_no_backup) const {
+  const Tri is_protected = has_no_backup ? Tri(false) : hides_backups ? Tri() : Tri(true);
+  return {GradeOf(is_protected, cause->level), title, lead, rows, std::string(cause->runbook)};
+}
+
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now) {
-  std::optional<ReportCard> card;
-  for (auto describe : {RunCard, WalCard, SourceCard, UnreadableCard, RedundancyCard})
-    if (!card) card = describe(backup, now);
-  if (!card) card = CardWithoutAlert(backup, now);
-  for (const Caveat& caveat : CaveatsOf(backup)) card->rows.emplace_back(caveat.heading, caveat.text);
-  return *card;
+  const std::vector<Problem> problems = ProblemsOf(backup, now);
+  ReportCard card =
+      problems.empty() ? CardWithoutAlert(backup, now) : problems.at(0).Card(backup.recovery.has_valid_backup.IsNo());
+  for (std::size_t i = 1; i < problems.size(); ++i) card.rows.emplace_back("Also", problems.at(i).title + ".");
+  for (const Caveat& caveat : CaveatsOf(backup)) card.rows.emplace_back(caveat.heading, caveat.text);
+  return card;
 }

@@ -19,6 +19,7 @@ constexpr std::size_t kMany = 12;
 struct Summary {
   BackupSnapshot snapshot;
   ReportCard card;
+  bool is_in_danger;
 
   const std::string& name() const { return snapshot.options.name; }
   std::optional<double> point() const { return std::max(snapshot.recovery.point, snapshot.wal_recovery_point); }
@@ -45,7 +46,8 @@ Ordered OrderedBy(const std::vector<Summary>& backups, Rank rank) {
 ReportCard NowCardOf(const std::vector<Summary>& all) {
   const Ordered backups = OrderedBy(all, [](const Summary& backup) {
     const Grade grade = backup.card.grade;
-    return std::tuple(grade != Grade::kDown, grade != Grade::kUnknown, grade != Grade::kWarn, backup.point());
+    return std::tuple(grade != Grade::kDown, !backup.is_in_danger, grade != Grade::kUnknown, grade != Grade::kWarn,
+                      backup.point());
   });
   if (backups.size() == 1) return backups.at(0)->card;
   if (backups.empty() || backups.at(0)->card.grade == Grade::kGood) {
@@ -77,11 +79,11 @@ ReportCard WithDrills(ReportCard card, std::vector<DrillSnapshot> drills, const 
   std::stable_partition(drills.begin(), drills.end(),
                         [](auto& drill) { return drill.report && drill.report->failed(); });
   for (const DrillSnapshot& drill : drills) {
-    std::optional<ReportCard> problem = ProblemCardOf(drill, now);
+    std::optional<Problem> problem = ProblemOf(drill, now);
     if (!problem) continue;
     if (card.grade == Grade::kGood) {
       problem->rows.insert(problem->rows.end(), card.rows.begin(), card.rows.end());
-      card = *std::move(problem);
+      card = problem->Card();
     } else {
       card.rows.emplace_back("Drill", problem->title + ".");
     }
@@ -190,7 +192,9 @@ Report BackupsPage::Describe(const Now& now) {
   for (auto& board : boards_) {
     const auto [snapshot, history] =
         board->With([&](const Backup& backup) { return std::pair(backup.Snapshot(now), backup.History()); });
-    backups.push_back({snapshot, StatusCardOf(snapshot, now)});
+    const std::vector<Problem> problems = ProblemsOf(snapshot, now);
+    const bool is_in_danger = !problems.empty() && problems.at(0).cause->level == FaultLevel::kDanger;
+    backups.push_back({snapshot, StatusCardOf(snapshot, now), is_in_danger});
     if (const std::string notice = DownloadNoticeOf(snapshot, now); !notice.empty())
       report.unmet_objectives.push_back(notice);
     const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;

@@ -107,6 +107,7 @@ struct BackupSnapshot {
   int unsaved_files = 0;                         // Listed files that do not fit into the state file.
 
   std::optional<FileState> newest_state;  // Of the newest file, or of a worse file of the same run.
+  std::optional<double> unchecked_since;  // Since when that state has been pending without a break.
   std::optional<double> newest_bytes;
   std::optional<double> oldest_valid_at;
   std::optional<double> retained_seconds;

@@ -66,7 +66,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     ObserveRun(*run, end);
   } else if (auto* report = std::get_if<ReportLook>(&evidence.seen)) {
     sources_.Observe(*report, options_, end);
-    RenewAtDeadlines(now);
+    WatchDeadlines(now);
   } else if (auto* pgbackrest = std::get_if<PgbackrestLook>(&evidence.seen)) {
     // A poll that hung may return after a reload has removed its source.
     if (options_.pgbackrest) ObservePgbackrest(*pgbackrest, end);
@@ -107,9 +107,10 @@ void Backup::ReleaseHeldWal(Instant backups_listed_from) {
 }
 
 // A backup or a segment may have arrived in time, but after the last listing. The polls of the report serve as a clock.
-void Backup::RenewAtDeadlines(const Now& now) {
+void Backup::WatchDeadlines(const Now& now) {
   if (next_deadline_ && now.unix_seconds <= *next_deadline_) return;
   const BackupSnapshot snapshot = Snapshot(now);
+  unchecked_since_ = snapshot.unchecked_since;
   std::vector<double> deadlines;
   if (snapshot.punctuality) deadlines.push_back(snapshot.punctuality->deadline);
   if (snapshot.wal) deadlines.push_back(snapshot.wal->newest + Seconds(options_.wal->max_age));
@@ -241,6 +242,8 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
   const NewestRun run(items, options_, sources_.primary() != nullptr, seen_until);
   EvaluateRuns(items, run, sources_, watched_since_, now, snapshot);
   EvaluateRecovery(items, run, sources_, watched_since_, now, snapshot);
+  if (snapshot.newest_state && IsPending(*snapshot.newest_state))
+    snapshot.unchecked_since = unchecked_since_.value_or(now.unix_seconds);
   return snapshot;
 }
 

@@ -50,7 +50,7 @@ class Backup {
   void ObservePgbackrest(const PgbackrestLook& look, const Now& end);
   void ObserveWal(const WalLook& look, const Now& end);
   void ReleaseHeldWal(Instant backups_listed_from);
-  void RenewAtDeadlines(const Now& now);
+  void WatchDeadlines(const Now& now);
   void RequestSaveIfDue(const Now& now);
   std::vector<const BackupFile*> FilesToRead(const Now& now) const;
   void RemoveNeedlessDownloads(std::vector<const BackupFile*>& files, const Now& now) const;
@@ -66,6 +66,7 @@ class Backup {
   std::optional<std::pair<WalLook, Now>> held_wal_;
   std::optional<double> next_deadline_;  // Infinity if there is none. It is unset when it must be computed anew.
   std::optional<double> deadlines_checked_at_;
+  std::optional<double> unchecked_since_;
   std::optional<double> watched_since_;
   Now last_step_{};
   std::size_t unsaved_files_ = 0;

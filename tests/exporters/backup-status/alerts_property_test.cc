@@ -263,7 +263,7 @@ std::string InputSeries(Simulation& simulation) {
   for (int minute = 0; minute <= kEnd; minute += kStep) {
     const auto step = static_cast<std::size_t>(minute / kStep);
     for (const Sample& sample : simulation.Scrape(minute).samples) {
-      if (!sample.name.starts_with("backup_")) continue;
+      if (!sample.name.starts_with("backup_") && sample.name != "ha_cause_level_info") continue;
       std::string key = sample.name + "{job=\"backup-status\",instance=\"a\"";
       for (auto& [label, value] : sample.labels) key += "," + label + "=\"" + value + "\"";
       std::vector<std::string>& values = series.try_emplace(key + "}", kEnd / kStep + 1, "stale").first->second;
@@ -303,6 +303,18 @@ TEST(BackupAlerts, EveryFaultOfEveryKindOfBackupFiresInTime) {
                                                         deadline, "{labels: '{}', value: 1}");
     }
   EXPECT_GT(cases, 200);
+  // The status and the alerts agree: each alert has a cause that declares it, and each backup with a cause has an
+  // alert.
+  // An alert keeps firing for a step after its cause has ended.
+  auto causes = [](const std::string& query) {
+    return "label_replace(label_replace(" + query +
+           R"x(, "backup", "$1", "scope", "(.+)"), "alertname", "$1", "alert", "(.+)"))x";
+  };
+  const std::string without_cause = R"(ALERTS{backup!="",alertstate="firing"} unless on (backup, alertname) )" +
+                                    causes(absl::StrFormat("last_over_time(ha_cause_level_info[%dm])", kStep + 1));
+  const std::string without_alert = causes("ha_cause_level_info") + " unless on (backup) ALERTS";
+  for (int minute = 0; minute <= kEnd; minute += kStep)
+    expectations += Expectation(without_cause, minute, "") + Expectation(without_alert, minute, "");
   const TemporaryDirectory directory;
   WriteText(
       directory / "test.yml",
@@ -328,6 +340,7 @@ TEST(BackupMemory, NeitherARestartNorTheOrderOfPollsChangesTheVerdict) {
       const int restart = kStep * static_cast<int>(random() % ((kEnd - kExpiry) / kStep));
       SCOPED_TRACE(absl::StrFormat("%s, %s, restart in minute %d", kind.name, fault.name, restart));
       const auto expected = verdict(kEnd + 1, true);
+      EXPECT_TRUE(!expected.first.empty() || expected.second == Grade::kGood) << "not ok, but without an alert";
       EXPECT_EQ(verdict(restart, true), expected);
       EXPECT_EQ(verdict(restart, false).first.empty(), expected.first.empty());
     }

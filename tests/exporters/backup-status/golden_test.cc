@@ -62,7 +62,7 @@ Samples DrillsVerdict() {
                          .tables = 5};
   drills.Step({{"report", HourNow(1).at, HourNow(1).at}, "orders-restore", report}, HourNow(1));
   Samples samples;
-  AddMetrics(drills.Snapshot(HourNow(1)), samples);
+  AddMetrics(drills.Snapshot(HourNow(1)), HourNow(1), samples);
   return samples;
 }
 

@@ -270,7 +270,7 @@ TEST_F(StandbyBackupTest, WithoutAnArchiveAnOldCheckpointIsUndecided) {
   before.Poll();
   Polling polling(Daily());
   ASSERT_TRUE(polling.backup().Restore(before.backup().Save(Now::Read()), Now::Read()).ok());
-  EXPECT_THAT(polling.Result(), Says("valid, restorable. It is unknown whether the data", "has been quiet, or"));
+  EXPECT_THAT(polling.Result(), Says("valid, restorable. The backup of orders was made", "has been quiet, or"));
   const BackupSnapshot snapshot = polling.Poll();
   EXPECT_EQ(snapshot.recovery.point, checkpoint_at);
   EXPECT_GT(snapshot.punctuality.value().deadline, Now::Read().unix_seconds) << "a quiet database raises no alert";
@@ -615,7 +615,7 @@ TEST_F(PhysicalTest, AFreshCopyOfOldDataIsOld) {
       return StatusCardOf(polling.backup().Snapshot(now), now);
     };
     EXPECT_EQ(card("").title, "The data in the backup of orders is old") << name;
-    EXPECT_EQ(card("max_data_age: 3650d").grade, name == "orders.sql" ? Grade::kDown : Grade::kGood) << name;
+    EXPECT_EQ(card("max_data_age: 3650d").grade, name == "orders.sql" ? Grade::kWarn : Grade::kGood) << name;
   }
 }
 

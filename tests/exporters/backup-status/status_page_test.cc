@@ -84,7 +84,7 @@ TEST(BackupPage, AFailedRunIsNotDownWhileAGoodBackupIsNotTooOld) {
   const ReportCard soon = failed({FileOf(0)}, 6.5);
   EXPECT_EQ(soon.grade, Grade::kWarn);
   EXPECT_THAT(soon.rows, testing::Contains(testing::Pair("Needed by", "07:00:00")));
-  EXPECT_EQ(failed({FileOf(0)}, 7.1).grade, Grade::kDown);
+  EXPECT_EQ(failed({FileOf(0)}, 7.1).grade, Grade::kWarn);
   EXPECT_EQ(failed({}, 6.5).grade, Grade::kDown);
 }
 
@@ -115,7 +115,7 @@ TEST(BackupPage, OnlyTheFailureOfADrillOutlastsItsUnreadableReport) {
     Drills drills({{"restore", {}, {}, {}}});
     const auto shows_result = [&](double hour) {
       Samples samples;
-      AddMetrics(drills.Snapshot(HourNow(hour)), samples);
+      AddMetrics(drills.Snapshot(HourNow(hour)), HourNow(hour), samples);
       return RenderPage({&samples}, Format::kText).find("backup_drill_last_success") != std::string::npos;
     };
     const RunReport report{
@@ -161,6 +161,36 @@ TEST(BackupPage, ExplainsWhyThereIsNoBackup) {
   const ReportCard card = BackupsPage({BoardOf(hung)}, nullptr).Describe(HourNow(1)).now;
   EXPECT_EQ(card.title, "The exporter cannot read pgBackRest of orders");
   EXPECT_EQ(card.rows.at(0).second, "pgbackrest: did not finish in time");
+}
+
+TEST(BackupCauses, ADrillIsJudgedByItsObjectives) {
+  const DrillOptions options{.name = "a", .max_age = std::chrono::hours(9), .rto = std::chrono::seconds(60)};
+  auto cause_with = [&](std::optional<double> seconds) {
+    const RunReport report{
+        .started = kMidnight, .finished = kMidnight, .last_success = kMidnight, .restore_seconds = seconds};
+    const auto problem = ProblemOf({options, true, report}, HourNow(1));
+    return problem ? problem->cause : nullptr;
+  };
+  EXPECT_EQ(cause_with(60), nullptr);
+  EXPECT_EQ(cause_with(61), &cause::kDrillObjective);
+  EXPECT_EQ(cause_with(std::nullopt), &cause::kDrillUnmeasured);
+}
+
+TEST(BackupCauses, AFileThatIsNeverReadAndSegmentsThatWaitAreShown) {
+  Watched w("backups: [{name: a, places: [{name: disk, directory: /a}], wal: {directory: /w}}]");
+  for (const int hour : {1, 26}) {
+    w.List(hour, "disk", {FileOf(0)});
+    w.Wal(hour, {1}, 9);
+    w.Post(hour, ReportLook{});
+    for (const std::string alert : {"BackupUnchecked", "BackupWalOld"})
+      EXPECT_EQ(w.Show(hour).Has("ha_cause_level_info", {{"alert", alert}}), hour == 26) << alert;
+  }
+}
+
+TEST(BackupCauses, ABackupWithNothingToCheckIsNotSilent) {
+  Watched w("backups: [{name: a}]");
+  w.Post(1, ReportLook{});
+  EXPECT_EQ(w.Card(1).runbook, "BackupNeedsAttention");
 }
 
 }  // namespace status_page_test
