@@ -106,6 +106,14 @@ bool ShowsMainRepository(const PgbackrestInfo* info) {
   return info != nullptr && (info->is_readable.empty() || info->is_readable.begin()->second);
 }
 
+// The backup may have arrived in time if the polls have failed since before its deadline.
+template <class T>
+bool HasPassedUnseen(double deadline, const Polled<T>& source, const Now& now) {
+  const std::optional<SourceHealth> health = source.Health(now);
+  const bool fails = health && !health->status.ok() && !absl::IsNotFound(health->status);
+  return fails && source.read_at() < deadline && deadline < now.unix_seconds;
+}
+
 Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources, const BackupOptions& options,
                           double watched_since, double now) {
   const std::vector<GoodRun> runs = CompletedRuns(items, sources, watched_since);
@@ -170,6 +178,9 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   const bool is_visible = !options.places.empty()
                               ? snapshot.places[0].listing != nullptr && !has_unlisted
                               : !options.pgbackrest || ShowsMainRepository(snapshot.pgbackrest.get());
-  if (options.schedule.given() && watched_since && is_visible)
-    snapshot.punctuality = PunctualityOf(items, sources, options, *watched_since, now.unix_seconds);
+  if (!options.schedule.given() || !watched_since || !is_visible) return;
+  const Punctuality due = PunctualityOf(items, sources, options, *watched_since, now.unix_seconds);
+  const bool is_unseen = sources.places.empty() ? HasPassedUnseen(due.deadline, sources.pgbackrest, now)
+                                                : HasPassedUnseen(due.deadline, sources.places[0], now);
+  if (!is_unseen) snapshot.punctuality = due;
 }

@@ -70,4 +70,13 @@ TEST(OldListing, AFileThatWasCompleteInTimeMaySettleAfterTheDeadline) {
   }
 }
 
+TEST(OldListing, ProvesNoMissedRunIfItCannotBeRenewed) {
+  Watched w;
+  w.List(6.99, "disk", {FileOf(0)});
+  w.Fail(7.01, "disk", absl::UnavailableError("no route"));
+  EXPECT_EQ(w.Card(7.02).runbook, "BackupPlaceUnreadable");
+  w.List(7.03, "disk", {FileOf(0)});
+  EXPECT_EQ(w.Card(7.03).runbook, "BackupMissed");
+}
+
 }  // namespace restart_test
