@@ -9,6 +9,15 @@ namespace {
 constexpr Duration kKeptInterval = 250ms;
 constexpr Duration kGiveUpPending = 2s, kGiveUpSlowServer = 60s;
 
+// A standby site's proxy has no server for writes, and closes each connection.
+bool HasNoServerByDesign(DataSetBoard& board, const std::string& site, RouteKind kind, Answer answer) {
+  return kind == RouteKind::kReadWrite && answer == Answer::kUnreachable && board.With([&](const DataSet& d) {
+    const std::string& leading = d.history().leader().site;
+    return site != (leading.empty() ? d.options().sites.front().name : leading) &&
+           std::ranges::any_of(d.options().sites, [&](auto& other) { return other.name != site && !other.routes.empty(); });
+  });
+}
+
 }  // namespace
 
 RouteEye::RouteEye(std::shared_ptr<DataSetBoard> board, const std::string& site, RouteKind kind,
@@ -30,6 +39,7 @@ SqlLook RouteEye::Poll(const Deadline& deadline) {
   if (has_responded_ && IsCertificateOfOtherHost(look.landed.error)) look.landed.answer = Answer::kBadCertificate;
   has_responded_ = has_responded_ || status_.ok();
   board_->Post({{eye_, begin, Clock::now()}, site_, look});
+  if (HasNoServerByDesign(*board_, site_.site, kind_, look.landed.answer)) status_ = absl::OkStatus();
   return std::move(look.landed);
 }
 
@@ -45,7 +55,8 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
   if (is_due) {
     if (!is_pending) last_login_ = begin;
     const SqlLook landed = Poll(deadline);
-    if (!status_.ok() || !LandsRight(kind_, accepts_primary_, landed)) InvalidateAddress(connection.host());  // the name may follow the leader
+    const bool is_right = landed.answer == Answer::kAnswered && LandsRight(kind_, accepts_primary_, landed);
+    if (!is_right) InvalidateAddress(connection.host());  // the name may follow the leader
     if (!IsTimeout(landed.answer)) connection.Close();
   }
   // Each poll of the open session may bring the next login forward.
@@ -60,7 +71,7 @@ Next RouteEye::LookKept(const Deadline& deadline) {
   const SqlLook landed = Poll(deadline);
   session_.GiveWay(landed, deadline);
   // A pool would keep a session that stays wrong, but it would tell nothing about the route.
-  const bool is_wrong = status_.ok() && !LandsRight(kind_, accepts_primary_, landed);
+  const bool is_wrong = landed.answer == Answer::kAnswered && !LandsRight(kind_, accepts_primary_, landed);
   wrong_since_ = is_wrong ? std::min(wrong_since_, begin) : Instant::max();
   if (is_wrong && begin - wrong_since_ > kRouteTransition) {
     connection.Close();
