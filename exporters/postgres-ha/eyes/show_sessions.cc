@@ -17,16 +17,19 @@ const Metric kOldest("postgres_ha_oldest_transaction_start_timestamp_seconds", T
 
 constexpr std::size_t kMaxApplications = 10;
 
-// As many names as kMaxApplications; ties go by name.
+// As many names as kMaxApplications; ties go by name. Behind a pooler the exporter's sessions have no name, and are known
+// by their role and database.
 constexpr Statement kSessionsStatement = {
     "sessions",
     "select state, case when place <= 10 then name end, sum(sessions),"
     " extract(epoch from min(oldest))"
     " from (select *, dense_rank() over (order by together desc, name) as place"
-    "   from (select coalesce(state, 'hidden') as state, coalesce(application_name, '') as name,"
+    "   from (select coalesce(state, 'hidden') as state, name,"
     "     count(*) as sessions, min(xact_start) filter (where pid <> pg_backend_pid()) as oldest,"
-    "     sum(count(*)) over (partition by coalesce(application_name, '')) as together"
-    "     from pg_stat_activity where backend_type = 'client backend' or backend_type is null"
+    "     sum(count(*)) over (partition by name) as together"
+    "     from pg_stat_activity, coalesce(nullif(application_name, ''),"
+    "       case when usename = current_user and datname = current_database() then 'sentinel_exporter' end, '') as name"
+    "     where backend_type = 'client backend' or backend_type is null"
     "     group by 1, 2) as counted) as placed group by 1, 2"};
 
 void ShowStates(const Rows& rows, Samples& out) {
