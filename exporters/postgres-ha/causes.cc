@@ -86,7 +86,7 @@ const Cause kPaused{"paused", "Patroni is paused, so it promotes no member", "Ru
 const Cause kNoLeader{"no_leader", "no member is the leader", "", "", FaultLevel::kOutage, "PostgresNoLeader"};
 const Cause kShutDown{"shut_down",       "was the leader, and was shut down cleanly", "", "", FaultLevel::kOutage,
                       "PostgresNoLeader"};
-const Cause kDemoted{"demoted", "stepped down as the leader while Patroni's store was failing", "", "",
+const Cause kDemoted{"demoted", "stepped down as the leader while Patroni's store was failing", "", "PostgresFailover",
                      FaultLevel::kNote};
 const Cause kAboutToTakeOver{"about_to_take_over", "Patroni can promote it", "Wait for the automatic failover.", "",
                              FaultLevel::kOutage,  "PostgresNoLeader"};
@@ -214,8 +214,10 @@ const Cause kPoolExhausted{
     "pool_exhausted", "clients wait in PgBouncer for a server connection",
     "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.",
     "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock", "", "", FaultLevel::kNote};
-const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "", FaultLevel::kNote};
+const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock", "", "PostgresClientsBlocked",
+                           FaultLevel::kNote};
+const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "PostgresClientsBlocked",
+                      FaultLevel::kNote};
 const Cause kOnlyReservedLeft{"new_sessions", "has reached max_connections",
                               "End unneeded sessions, or raise max_connections.", "PostgresClientsBlocked",
                               FaultLevel::kOutage};
@@ -313,7 +315,8 @@ const Cause kReplayPausedSafely{"replay_paused",
                                 "PostgresReplicationLag",
                                 FaultLevel::kDefect,
                                 kTicket};
-const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "", FaultLevel::kNote};
+const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "PostgresReplicationLag",
+                            FaultLevel::kNote};
 
 const Cause kNewSessionsUnknown{"new_sessions_unknown",
                                 "the exporter's open session works, but its new connections do not get there",
