@@ -20,7 +20,7 @@ inline int ExpectRunbooksToSay(const std::string& table, const std::string& othe
   std::map<std::string, std::string> names;  // Constants that name a runbook.
   for (auto& constant : all(R"re((\w+)\[\] = "(\w+)")re")) names[constant[1]] = constant[2];
   int causes = 0;
-  for (auto& cause : all(R"re(\{\s*"\w+",\s*"([^"]+)",\s*"[^"]*",\s*(?:"(\w*)"|(\w+))\s*[,}])re")) {
+  for (auto& cause : all(R"re(\{\s*"\w+",\s*"([^"]+)",\s*"[^"]*",\s*(?:"(\w*)"|(\w+)),\s*FaultLevel)re")) {
     const std::string named = cause[3].matched ? names[cause[3]] : cause[2].str(),
                       runbook = named.empty() ? otherwise : named;
     EXPECT_THAT(SourceText("alerts/runbooks/" + runbook + ".md"), testing::HasSubstr(cause[1].str())) << runbook;
