@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 
 namespace {
@@ -35,6 +36,7 @@ Deployment::Deployment(DeploymentOptions options) { Configure(std::move(options)
 
 void Deployment::Configure(DeploymentOptions options) {
   options_ = std::move(options);
+  recalled_sentinels_.clear();
   auto& masters = options_.masters;
   KeepSets([&](auto& name) { return masters.empty() || masters.count(name); });
   for (auto& [name, set] : sets_) set.Configure(options_);
@@ -124,6 +126,7 @@ void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const No
   if (looks_.size() >= kMaxSentinels && !looks_.count(look.sentinel)) return;
   looks_[look.sentinel].See(look, e.end, kViewPatience + options_.look_deadline);
   if (look.info) answered_ = std::max(answered_, e.end);
+  if (!look.views.empty()) recalled_sentinels_.clear();
   std::set<std::string> said;
   for (auto& view : look.views) {
     ReplicationSet* set = SetOf(view.master.name);
@@ -144,7 +147,9 @@ void Deployment::Step(const RedisEvidence& e, const SentinelLook& look, const No
         if (std::ranges::any_of(look.views, is_new_name)) return false;
         listed_[name] = e.end;
       }
-      const bool retired = members.sentinels.MasterRemovedByMajority(e.end);
+      // Several seeds may be one Sentinel, which is then no majority of them.
+      const bool all_respond = std::ranges::all_of(sentinels_, [&](auto& sentinel) { return Answers(sentinel); });
+      const bool retired = members.sentinels.MasterRemovedByMajority(e.end) || (all_respond && members.sentinels.MasterRemoved(e.end));
       return e.end - listed_[name] <= (retired ? std::min(kRetiredAfter, options_.forget_after) : options_.forget_after);
     });
   const int targets_before = targets_revision_;
@@ -250,6 +255,11 @@ void Deployment::Refresh() {
   for (auto& seed : options_.sentinels)
     for (auto& address : names_.Expand({seed.host, seed.port}))
       if (sentinels.size() < kMaxSentinels) sentinels.insert(ToText(address));
+  // A remembered address may belong to another deployment by now, so it is the last resort.
+  auto is_down = [&](auto& seed) {
+    return looks_.contains(seed) && !Answers(seed) && IsUnanswered(OutcomeOf(looks_.at(seed).Last()->status));
+  };
+  if (std::ranges::all_of(sentinels, is_down)) sentinels.insert(recalled_sentinels_.begin(), recalled_sentinels_.end());
   for (auto& server : options_.servers)
     for (auto& address : names_.Expand(server)) nodes.insert(ToText(address));
   for (auto& [name, set] : sets_) {
@@ -360,6 +370,9 @@ void Deployment::RestoreDetails(JsonView file, const Now& now) {
   names_.Restore(file["names_of_several"]);
   KeepConfiguredNames();
   discovered_.Restore(file["discovered"], options_.forget_after, now);
+  if (std::ranges::none_of(sets_, [](auto& item) { return item.second.HasSameSeeds(); })) return;
+  for (auto& server : discovered_.all())
+    if (server.group.empty() && recalled_sentinels_.size() < kMaxSentinels) recalled_sentinels_.insert(server.address);
   if (!options_.standalone()) return;
   for (auto& server : discovered_.all())
     if (const auto address = ParseHostPort(server.address); address.ok() && sets_.contains(server.group))

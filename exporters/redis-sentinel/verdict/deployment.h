@@ -70,6 +70,7 @@ class Deployment final : public ServiceVerdict {
   ServerNames names_;
   Instant answered_ = Instant();                // a Sentinel, last
   std::set<std::string> nodes_, sentinels_;
+  std::set<std::string> recalled_sentinels_;  // From the state file, until any Sentinel reports a master.
   DiscoveredServers discovered_;
   Instant discovered_at_ = Instant();
   int datasets_revision_ = 0;

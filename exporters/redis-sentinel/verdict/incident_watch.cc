@@ -29,6 +29,11 @@ std::optional<Loss> LostInRestart(const NodeLook& look, const WatchedNode& node)
 IncidentWatch::IncidentWatch() : incidents_(IncidentKinds()) {}
 
 bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, bool is_master, Instant at, const Now& now) {
+  // If the master has been down since the start, only the state file can tell it from a server that takes its address.
+  if (is_master && !look.info && node.run_id.empty() && !node.lineage.keys && served_) {
+    node.lineage.keys = served_->keys;
+    node.lineage.last_seen = at;
+  }
   if (!look.info) return false;
   const Info& info = *look.info;
   const bool restarted = is_master && HasRestarted(node, info);

@@ -28,6 +28,8 @@ class NodeRegistry {
   void Observe(const RedisEvidence& evidence, const NodeLook& look, Result result, Standing standing);
   // The Sentinels now send clients to `name`. `promoted`: it succeeds a known master.
   void MarkAnnounced(const std::string& name, bool promoted);
+  // The state file says that clients wrote to this history.
+  void RecallHistory(const std::string& replication_id, Instant at);
   void TrustRenames();
   bool renames_work() const { return renames_work_; }
 

@@ -198,6 +198,10 @@ void NodeRegistry::MarkAnnounced(const std::string& name, bool promoted) {
   if (promoted && master.renames) TrustRenames();
 }
 
+void NodeRegistry::RecallHistory(const std::string& replication_id, Instant at) {
+  if (!replication_id.empty()) replication_ids_[replication_id] = at;
+}
+
 void NodeRegistry::TrustRenames() {
   renames_work_ = true;
   for (auto& [other, node] : nodes_) node.renames = false;

@@ -154,7 +154,7 @@ bool ReplicationSet::HasSameSeeds() const {
 }
 
 void ReplicationSet::RecallNode(const HostPort& address, Instant at) {
-  if (options_.servers.size() == 1 && HasSameSeeds()) members_.nodes.List(address, "", at);
+  if (options_.servers.size() == 1) members_.nodes.List(address, "", at);
 }
 
 // After a restart of the exporter, only the state file knows where a master is that the Sentinels have forgotten.
@@ -349,6 +349,7 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
   for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
   if (!HasSameSeeds()) return;
   incidents_.Restore(saved["data"], now);
+  if (const auto& served = incidents_.served()) members_.nodes.RecallHistory(served->replication_id, now.at);
   if (saved["renames_work"].Bool() == true) members_.nodes.TrustRenames();
   if (saved["promotion_failed"].Bool() == true) failover_.RecallFailedPromotion();
 }

@@ -37,6 +37,7 @@ class ReplicationSet {
   // The state that survives a restart in addition to that of the service.
   JsonObject Save(const Now& now) const;
   void Restore(JsonView saved, const Now& now);
+  bool HasSameSeeds() const;
   // Takes a node from the state file. Without Sentinel, nothing else lists one that is down.
   void RecallNode(const HostPort& address, Instant at);
   int dataset_revision() const { return incidents_.dataset_revision(); }
@@ -45,7 +46,6 @@ class ReplicationSet {
  private:
   void ConfigureRoute();
   void RecordFoundThrough();
-  bool HasSameSeeds() const;
   void RecallMaster(Instant at);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);

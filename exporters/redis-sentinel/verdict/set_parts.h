@@ -36,6 +36,7 @@ class IncidentWatch {
   // The master's data set and its latest loss survive a restart, as a JSON object.
   JsonValue Save(const Now& now) const;
   void Restore(JsonView saved, const Now& now);
+  const std::optional<Dataset>& served() const { return served_; }
   void ForgetDataset() { served_.reset(); }
   // Grows when the data set has another history, or its size has changed by a quarter.
   int dataset_revision() const { return dataset_revision_; }

@@ -673,6 +673,17 @@ TEST_F(KnownCauses, AMasterThatReturnsEmptyAndAsAReplica) {
   EXPECT_EQ(Status().tables.at(0).rows.at(0).back().text, "no: it lacks most of the keys");
 }
 
+TEST_F(Clients, RememberedSentinelsArePolledOnlyIfTheConfiguredOneIsDown) {
+  Run(10);
+  RestartExporter();
+  EXPECT_EQ(deployment.sentinels(), std::set{kS1});
+  Step(SentinelFailed(second + 0.2, second + 0.7, kS1));
+  EXPECT_EQ(deployment.sentinels(), (std::set{kS1, kS2, kS3}));
+  sentinels = {kS2, kS3};
+  Run(10);
+  EXPECT_EQ(Causes(), kS1 + " sentinel_missing");
+}
+
 TEST_F(Clients, AProvidersReplicaIsNotMissing) {
   WithoutSentinels();
   master().replicas = {{Address(k2), 1000, 0}};
