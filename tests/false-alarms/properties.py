@@ -10,7 +10,8 @@ from judge import Seen, Status
 
 # Alerts that may be more urgent than the status.
 ALERTS_BEYOND_THE_STATUS = {
-    r".+(Failover|FailoverAborted|RtoMissed|DataLost|WritesLost|Restarted|LeaderCrashing)": "It reports an event that is over.",
+    r".+(Failover|FailoverAborted|RtoMissed|DataLost|WritesLost|TimelineWentBack|SplitBrainOver|LeaderCrashing)":
+        "It reports an event that is over.",
     r".+ReloadFailed|Exporter.+|ServiceNameConflict|ConfigurationUnmatched": "It is about the installation, not the service.",
     r"ServerCertificateExpiring": "Its threshold is a setting of the rules.",
 }
