@@ -8,8 +8,9 @@ import viewer
 from rig.compose_example import FOLDER
 from rig.name_servers import PUBLIC_NAME, resolve
 from rig.waiting import http, until
-from world import PUBLIC_ADDRESSES, RESOLVER
+from world import PUBLIC_ADDRESSES, RESOLVER, replace_in
 
+MANUAL = (FOLDER / "README.md").read_text()
 # These tickets report a past event, and stay open for an hour or more.
 EVENTS = {"PostgresFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
 
@@ -47,16 +48,17 @@ def await_quiet(world):
 
 def commands_of_step(number):
     """Returns the arguments of each Compose command in that step of the manual."""
-    step = re.search(rf"(?ms)^## {number}\. .*?^## ", (FOLDER / "README.md").read_text())[0]
+    step = re.search(rf"(?ms)^## {number}\. .*?^## ", MANUAL)[0]
     return [line.split() for line in re.findall(r"(?m)^docker compose ([^#\n]*)", step)]
 
 
 def install(world):
     """Follows the manual on both hosts."""
-    world.on_premise.sql(re.search(r"(?s)```sql\n(.*?)```", (FOLDER / "README.md").read_text())[1].replace("...", "exporter $ecret #1"))
+    world.on_premise.sql(re.search(r"(?s)```sql\n(.*?)```", MANUAL)[1].replace("...", "exporter $ecret #1"))
     for site in world.sites:
         for words in commands_of_step(3) + commands_of_step(4):
             site.suite(*words)
+        replace_in(site.home / "project/prometheus/prometheus.yml", "scrape_configs:\n", re.search("scrape_configs:[^`]*", MANUAL)[0])
         site.project("restart", "prometheus")
         # The tests that run without Compose rely on this.
         for name, real in json.loads(site.suite("config", "--format=json").replace("$$", "$"))["services"].items():
@@ -239,8 +241,14 @@ AFTER_THE_LOSS = {
     "RTO and RPO": ["PostgreSQL sentinel . UP", "Users . UP"],
     "Failover events": ["cloud/postgres-primary"],
     "PostgreSQL cluster": ["sentinel . 1"],
-    "PostgreSQL members": ["cloud/postgres-primary.*(?i:leader|primary)"],
+    "PostgreSQL members": ["cloud/postgres-primary . cloud . primary"],
     "Redis Sentinel": ["cloud/mymaster . 3"],
+    "Redis nodes": ["UP . master"],
+    "PostgreSQL transactions": ["sentinel"],
+    "Redis commands": ["cloud"],
+    "Exporters": ["10.0.0.1:10061 . DOWN", "10.0.0.2:10061 . UP"],
+    "Traffic routing": ["cloud .*active"],
+    "Leader history": ["cloud/postgres-primary .*leader"],
     "Machines": ["10.0.0.2:9100.*30"],
 }
 PHASES = [checks, healthy, alerts, leader, restore, down_and_up, site_lost]

@@ -3,5 +3,5 @@ include: shared.yml
 backups:
   - name: postgres-copy
     schedule: {every: 6h, grace: 12h}    # The sync takes its time, and the other site reports a single failed run.
-    files: {names: "sentinel_backup_*.sql.gz"}
+    files: {names: "sentinel_backup_*.sql.gz", settle: 1m}
     places: [{name: disk, target_site: cloud, directory: /backups}]
