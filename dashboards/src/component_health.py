@@ -110,8 +110,12 @@ def waiting_clients() -> list[Json]:
 def redis() -> list[Json]:
     up = f"redis_sentinel_node_up{{{MASTER}}}"
 
+    def by_node(values: str) -> str:
+        """Nodes of two sites may have the same private address. Each gets the master's name that its own exporter reports."""
+        return f"max by (master_name, node) (({up} * 0) + on (job, instance, node) group_left () {values})"
+
     def of_node(series: str) -> str:
-        return f"max by (node) ({fresh(series)} and on (node) {up})"
+        return by_node(fresh(series))
 
     aof, aof_wanted, rdb = (of_node(f"redis_sentinel_persistence_{name}") for name in ("aof_write_ok", "aof_enabled", "rdb_ok"))
 
@@ -130,17 +134,17 @@ def redis() -> list[Json]:
               "no masters", sort="Master"),
         graph("Redis replication lag", """How much of the replication stream each replica lacks. A failover to it would lose
               that much. If it keeps growing, check the replica and its link.""", (9, 6),
-              [Query(of_node("redis_sentinel_replication_lag_bytes"), "{{node}}")], "bytes"),
+              [Query(of_node("redis_sentinel_replication_lag_bytes"), "{{master_name}} {{node}}")], "bytes"),
         table("Redis nodes", """The state that each node reports. DOWN or link down: check the Redis log on that machine.
               Two masters: see the runbook of RedisSplitBrain. Persistence FAILED: free space on its disk. Evictions: keys
               removed because the memory is full.""", (24, 5),
-              [Query(now_or_unknown(up, "node")),
+              [Query(now_or_unknown(up, "master_name, node")),
                Query(f"({of_node('redis_sentinel_replication_link_up')} == 0) - 1 or {of_node('redis_sentinel_node_is_master')}"),
                *(Query(of_node(f"redis_sentinel_{name}")) for name in (
                    "replication_lag_bytes", "node_memory_used_bytes", "node_ops_per_second")),
                Query(f"{rdb} * ({aof} >= bool {aof_wanted})"),
-               Query(f"max by (node) ({pace('redis_sentinel_node_evicted_keys_total')} and on (node) {up})")],
-              [Column("node", "Node"), Column("Value #A", "Status", 90, mappings=STATE),
+               Query(by_node(pace("redis_sentinel_node_evicted_keys_total")))],
+              [Column("master_name", "Master"), Column("node", "Node"), Column("Value #A", "Status", 90, mappings=STATE),
                Column("Value #B", "Role", 85, solid=False, mappings=words(
                    {"-1": ("link down", ORANGE), "0": ("replica", "text"), "1": ("master", LEADS)})),
                Column("Value #F", "Persistence", 100, solid=False,
@@ -149,7 +153,7 @@ def redis() -> list[Json]:
                Column("Value #D", "Memory", 75, unit="bytes", decimals=0),
                Column("Value #E", "Commands", 95, unit="ops", decimals=0),
                Column("Value #G", "Evictions", 85, unit="ops", decimals=0)],
-              "no masters", sort="Status, Node"),
+              "no masters", sort="Status, Master, Node"),
     ]
 
 

@@ -206,12 +206,14 @@ COMPONENT_HEALTH = {
     "Redis Sentinel": [
         only("Sentinels that respond / Without a replica", FAULTS, "sessions | 3 | 0<red> | 1"),
         only("With two masters", "split brain", "sessions | 3 | 2 | 2<red>")],
-    "Redis replication lag": [has("How much of the replication stream / would lose", FAULTS, f"{R3} | 2 KiB")],
+    "Redis replication lag": [has("How much of the replication stream / would lose", FAULTS, f"sessions {R3} | 2 KiB")],
     "Redis nodes": [
         has("The state that each node / link down / Persistence FAILED / Evictions", FAULTS,
-            f"{R1} | UP | master<blue> | FAILED<red> | - | * | 400 ops/s | 1 ops/s", f"{R2} | UP | link down<orange> | ok | ..."),
-        has("DOWN", LOST_SITE, f"{R1} | DOWN<red> | - | - | - | - | - | -"),
-        has("Two masters", "split brain", f"{R1} | UP | master<blue> | ...", f"{R2} | UP | master<blue> | ...")],
+            f"sessions | {R1} | UP | master<blue> | FAILED<red> | - | * | 400 ops/s | 1 ops/s",
+            f"sessions | {R2} | UP | link down<orange> | ok | ..."),
+        has("DOWN", LOST_SITE, f"sessions | {R1} | DOWN<red> | - | - | - | - | - | -"),
+        has("", "same addresses", f"jobs | {R1} | DOWN<red> | - | - | - | - | - | -", f"sessions | {R1} | UP | master<blue> | ..."),
+        has("Two masters", "split brain", f"sessions | {R1} | UP | master<blue> | ...", f"sessions | {R2} | UP | master<blue> | ...")],
     "PostgreSQL transactions": [has("Commits and rollbacks", WELL, "billing/ada | 51 ops/s")],
     "PostgreSQL cache hit ratio": [has("The share of blocks / It drops", WELL, "billing/ada | 99%")],
     "PostgreSQL database size": [has("The size of all databases", WELL, "billing/ada | 8.38 GiB")],

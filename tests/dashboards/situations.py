@@ -176,6 +176,13 @@ def with_levels(*others, **levels):
     return [one, *others]
 
 
+def same_addresses():
+    """A dead Redis node of another site has the private address of this site's master."""
+    one = Situation()
+    one.add("redis_sentinel_node_up", 0, instance="other:1", master_name="jobs", node=R1)
+    return [one]
+
+
 def dead_exporter():
     """Only production's exporter is gone, and no alert has fired yet."""
     production = Situation(namespace="production")
@@ -296,6 +303,7 @@ SITUATIONS = {
     "outage and danger": lambda: with_levels(postgres="outage", redis="danger"),
     "defect and note": lambda: with_levels(postgres="defect", redis="note"),
     "disputed outage": lambda: with_levels(Situation(NORTH), postgres="outage", redis="danger"),
+    "same addresses": same_addresses,
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}
