@@ -94,7 +94,8 @@ BackendEye::BackendEye(std::shared_ptr<DataSetBoard> board, std::string name, Co
 
 absl::Status BackendEye::LogIn(const Deadline& deadline, SqlLook& landed) {
   // A pooler needs a server for this, and a standby runs it whatever the role's default isolation is.
-  const absl::Status status = session_.connection().Run({{{"show", "show server_version"}}}, deadline).status();
+  // SessionsStatement() recognises the text, so that the session which a pooler keeps is no reader of the standby.
+  const absl::Status status = session_.connection().Run({{{"show", "show server_version -- sentinel_exporter"}}}, deadline).status();
   landed.answer = session_.connection().answer();
   landed.error = ServerWords(std::string(status.message()));
   return status;

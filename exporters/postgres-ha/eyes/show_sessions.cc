@@ -18,7 +18,7 @@ const Metric kOldest("postgres_ha_oldest_transaction_start_timestamp_seconds", T
 constexpr std::size_t kMaxApplications = 10;
 
 // As many names as kMaxApplications; ties go by name. Behind a pooler the exporter's sessions have no name, and are known
-// by their role and database.
+// by their role and database, or by the statement of BackendEye::LogIn().
 constexpr Statement kSessionsStatement = {
     "sessions",
     "select state, case when place <= 10 then name end, sum(sessions),"
@@ -28,7 +28,8 @@ constexpr Statement kSessionsStatement = {
     "     count(*) as sessions, min(xact_start) filter (where pid <> pg_backend_pid()) as oldest,"
     "     sum(count(*)) over (partition by name) as together"
     "     from pg_stat_activity, coalesce(nullif(application_name, ''),"
-    "       case when usename = current_user and datname = current_database() then 'sentinel_exporter' end, '') as name"
+    "       case when usename = current_user and datname = current_database()"
+    "         or query = 'show server_version -- sentinel_exporter' then 'sentinel_exporter' end, '') as name"
     "     where backend_type = 'client backend' or backend_type is null"
     "     group by 1, 2) as counted) as placed group by 1, 2"};
 
