@@ -477,7 +477,10 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off,
-            or no longer monitors this master.
+            or no longer monitors this master{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'fewer_sentinels|sentinel_missing',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelMissing.md{{ end }}
           dashboard_url: >-
@@ -548,29 +551,29 @@ groups:
 
       # A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait. Errors count only
       # while they continue, so that short bursts do not add up to a lasting failure. A node's own series do not name its
-      # master, so the rule adds that label.
+      # master, so the rules add that label. Two sites may use one address.
       - record: redis:node_errors:increase3m
         expr: >-
-          (
-            max by (namespace, env, environment, team, node, error) (
+          max by (namespace, env, environment, team, master_name, node, error) (
+            (
               increase(redis_sentinel_node_errors_total{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}[3m])
               unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
-            ) > 0
-          )
-          * on (namespace, env, environment, team, node) group_left (master_name)
-            topk by (namespace, env, environment, team, node) (
-              1,
-              group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
             )
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+              )
+          ) > 0
 
       # The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.
       - record: redis:harmful_rejections
-        expr: max by (namespace, env, environment, team, node, kind) (redis_sentinel_rejections_harmful)
+        expr: max by (namespace, env, environment, team, master_name, node, kind) (redis_sentinel_rejections_harmful)
 
       - alert: RedisWritesRefused
         expr: >-
           redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
-          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="writes"} == 0
+          unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
         for: 4m
         keep_firing_for: 2m
         labels:
@@ -601,7 +604,7 @@ groups:
       - alert: RedisReadOnlyErrors
         expr: >-
           redis:node_errors:increase3m{error="READONLY"}
-          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="writes"} == 0
+          unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
         for: 4m
         keep_firing_for: 2m
         labels:
@@ -618,7 +621,10 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
-            the master.
+            the master{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'writes_to_replica',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReadOnlyErrors.md{{ end }}
           dashboard_url: >-
@@ -628,29 +634,38 @@ groups:
 
       # Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot log in
       # have an alert of their own. Errors count only while they continue, so that short bursts do not add up to a lasting
-      # failure. A node's own series do not name its master, so the rule adds that label. Thresholds:
-      # redis:refused_clients_tolerated = 30.
+      # failure. A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      # Thresholds: redis:refused_clients_tolerated = 30.
       - alert: RedisClientsRefused
         expr: >-
           (
-            (
-              max by (namespace, env, environment, team, node, error) (
+            max by (namespace, env, environment, team, master_name, node, error) (
+              (
                 increase(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m])
                 unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
-              ) > 30
-            )
-            * on (namespace, env, environment, team, node) group_left (master_name)
-              topk by (namespace, env, environment, team, node) (
-                1,
-                group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
               )
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) > 30
           )
-          and on (namespace, env, environment, team, node)
-            label_replace(ha_active{service="redis",exported_service=""} == 1, "node", "$1", "holder", "(.+)")
-          unless on (namespace, env, environment, team, node) redis:harmful_rejections{kind="clients"} == 0
-          unless on (namespace, env, environment, team, node, error) (
-            redis_sentinel_node_errors_total{error="NOAUTH"}
-            unless on (namespace, env, environment, team, node) redis:harmful_rejections
+          and on (namespace, env, environment, team, master_name, node) label_replace(
+            label_replace(ha_active{service="redis",exported_service=""} == 1, "node", "$1", "holder", "(.+)"),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="clients"} == 0
+          unless (
+            max by (namespace, env, environment, team, master_name, node, error) (
+              redis_sentinel_node_errors_total{error="NOAUTH"}
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            )
+            unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections
           )
           unless on (namespace, env, environment, team, master_name)
             redis:failover_blocked:fresh{reason="sentinels_rejected"}
@@ -944,22 +959,29 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rule adds that label.
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisAofWriteFailing
         expr: >-
           (
-            (
-              max by (namespace, env, environment, team, node) (
-                redis_sentinel_persistence_aof_write_ok and time() - timestamp(redis_sentinel_persistence_aof_write_ok) < 90
-              ) == 0
-            )
-            unless max by (namespace, env, environment, team, node) (redis_sentinel_persistence_aof_enabled) == 0
+            max by (namespace, env, environment, team, master_name, node) (
+              (redis_sentinel_persistence_aof_write_ok and time() - timestamp(redis_sentinel_persistence_aof_write_ok) < 90)
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
           )
-          + on (namespace, env, environment, team, node) group_left (master_name)
-            topk by (namespace, env, environment, team, node) (
-              1,
-              group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-            )
+          unless (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_persistence_aof_enabled
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1058,44 +1080,68 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: redis:snapshot_patience_seconds = 7200.
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - record: redis:aof_off
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_persistence_aof_enabled
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+              )
+          ) == 0
+
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address. Thresholds:
+      # redis:snapshot_patience_seconds = 7200.
       - record: redis:unsaved_changes:stale
         expr: >-
-          max by (namespace, env, environment, team, node) (redis_sentinel_persistence_unsaved_changes) > 0
+          (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_persistence_unsaved_changes
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) > 0
+          )
           and (
             (
               time()
-              - max by (namespace, env, environment, team, node) (redis_sentinel_persistence_rdb_last_save_timestamp_seconds)
+              - max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_persistence_rdb_last_save_timestamp_seconds
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              )
             ) > 7200
           )
 
-      # A replica that is never promoted endangers no data. A node's own series do not name its master, so the rule adds that
-      # label.
+      # A replica that is never promoted endangers no data. A node's own series do not name its master, so the rules add that
+      # label. Two sites may use one address.
       - alert: RedisPersistenceOff
         expr: >-
           (
-            (
-              label_replace(
-                max by (namespace, env, environment, team, node) (redis_sentinel_persistence_aof_enabled) == 0,
-                "kind", "aof", "", ""
-              )
-              or label_replace(redis:unsaved_changes:stale, "kind", "rdb", "", "")
-              or label_replace(
-                redis:unsaved_changes:stale
-                and max by (namespace, env, environment, team, node) (redis_sentinel_persistence_aof_enabled) == 0,
-                "kind", "any", "", ""
-              )
-            )
-            * on (namespace, env, environment, team, node) group_left (master_name)
-              topk by (namespace, env, environment, team, node) (
-                1,
-                group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-              )
+            label_replace(redis:aof_off, "kind", "aof", "", "")
+            or label_replace(redis:unsaved_changes:stale, "kind", "rdb", "", "")
+            or label_replace(redis:unsaved_changes:stale and redis:aof_off, "kind", "any", "", "")
           )
           and on (namespace, env, environment, team, master_name, kind) (
             max by (namespace, env, environment, team, master_name, kind) (redis_sentinel_expected_persistence) == 1
           )
-          unless on (namespace, env, environment, team, node) redis_sentinel_node_replica_priority == 0
+          unless on (namespace, env, environment, team, master_name, node) (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_node_replica_priority
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
+          )
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -1406,6 +1452,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -1444,9 +1493,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       - record: redis:node_run_ids
         expr: >-
           group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
@@ -1561,22 +1607,26 @@ groups:
 
       # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
       # increase(), which extrapolates. A node that is down has no counter. A node's own series do not name its master, so
-      # the rule adds that label.
+      # the rules add that label. Two sites may use one address.
       - record: redis:restarts:increase1h
         expr: >-
           max by (namespace, env, environment, team, service, scope, node, kind) (
             label_replace(
               label_replace(
                 label_replace(
-                  max by (namespace, env, environment, team, node) (
-                    last_over_time(redis_sentinel_node_restarts_total[5m])
-                    - min_over_time(redis_sentinel_node_restarts_total[1h])
-                  )
-                  * on (namespace, env, environment, team, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, node) (
-                      1,
-                      group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-                    ),
+                  max by (namespace, env, environment, team, master_name, node) (
+                    (
+                      last_over_time(redis_sentinel_node_restarts_total[5m])
+                      - min_over_time(redis_sentinel_node_restarts_total[1h])
+                    )
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  ),
                   "scope", "$1", "master_name", "(.+)"
                 ),
                 "service", "redis", "", ""
@@ -2201,7 +2251,11 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
-            disconnected for longer needs a full resynchronisation, which puts load on the master.
+            disconnected for longer needs a full resynchronisation, which puts load on the master{{ range printf "group by
+            (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'backlog_below_objective',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBacklogTooSmall.md{{ end }}
           dashboard_url: >-
@@ -2274,22 +2328,29 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A node's own series do not name its master, so the rule adds that label.
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisRdbFailing
         expr: >-
           (
-            max by (namespace, env, environment, team, node) (redis_sentinel_persistence_rdb_ok) == 0
-            or (
-              max by (namespace, env, environment, team, node) (
-                redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1
-              ) == 0
-            )
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_persistence_rdb_ok
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
           )
-          + on (namespace, env, environment, team, node) group_left (master_name)
-            topk by (namespace, env, environment, team, node) (
-              1,
-              group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-            )
+          or (
+            max by (namespace, env, environment, team, master_name, node) (
+              (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1)
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
+          )
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -2305,7 +2366,11 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
-            stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well.
+            stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{ range
+            printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'rdb|aof_rewrite_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRdbFailing.md{{ end }}
           dashboard_url: >-
@@ -2313,24 +2378,44 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A cache that evicts keys is meant to be full. A node's own series do not name its master, so the rule adds that
-      # label.
+      # A cache that evicts keys is meant to be full. A node's own series do not name its master, so the rules add that
+      # label. Two sites may use one address.
       - alert: RedisMemoryNearLimit
         expr: >-
           (
             (
-              max by (namespace, env, environment, team, node) (redis_sentinel_node_memory_used_bytes)
-              / (max by (namespace, env, environment, team, node) (redis_sentinel_node_memory_max_bytes) > 0)
-              * on (namespace, env, environment, team, node) group_left (master_name)
-                topk by (namespace, env, environment, team, node) (
-                  1,
-                  group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-                )
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_node_memory_used_bytes
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              )
+              / (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_memory_max_bytes
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                ) > 0
+              )
             )
             > on (namespace, env, environment, team, master_name) group_left ()
               max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
           )
-          unless on (namespace, env, environment, team, node) redis_sentinel_node_memory_evicts == 1
+          unless (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_node_memory_evicts
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 1
+          )
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -2347,7 +2432,10 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what
-            has grown, or raise maxmemory while the host has memory left.
+            has grown, or raise maxmemory while the host has memory left{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'memory',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisMemoryNearLimit.md{{ end }}
           dashboard_url: >-
@@ -2356,33 +2444,64 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Short connections can fill the table between two scrapes, so lasting rejections count as well. A node's own series do
-      # not name its master, so the rule adds that label.
+      # not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisClientsNearLimit
         expr: >-
           (
             (
-              max by (namespace, env, environment, team, node) (redis_sentinel_node_connected_clients)
-              / (max by (namespace, env, environment, team, node) (redis_sentinel_node_max_clients) > 0)
-              * on (namespace, env, environment, team, node) group_left (master_name)
-                topk by (namespace, env, environment, team, node) (
-                  1,
-                  group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-                )
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_node_connected_clients
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              )
+              / (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_max_clients
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                ) > 0
+              )
             )
             > on (namespace, env, environment, team, master_name) group_left ()
               max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
           )
           or (
             (
-              max by (namespace, env, environment, team, node) (redis_sentinel_node_connected_clients)
-              / (max by (namespace, env, environment, team, node) (redis_sentinel_node_max_clients) > 0)
-              * on (namespace, env, environment, team, node) group_left (master_name)
-                topk by (namespace, env, environment, team, node) (
-                  1,
-                  group by (namespace, env, environment, team, node, master_name) (redis_sentinel_node_up)
-                )
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_node_connected_clients
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              )
+              / (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_max_clients
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                ) > 0
+              )
             )
-            and on (namespace, env, environment, team, node) increase(redis_sentinel_node_rejected_connections_total[3m]) > 0
+            and (
+              max by (namespace, env, environment, team, master_name, node) (
+                increase(redis_sentinel_node_rejected_connections_total[3m])
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              ) > 0
+            )
           )
           or max by (namespace, env, environment, team, sentinel) (
             redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
@@ -2412,7 +2531,10 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel may then
-            declare the master down.
+            declare the master down{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'no_room|refused_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisClientsNearLimit.md{{ end }}
           dashboard_url: >-

@@ -17,8 +17,14 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
+WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 # The causes for which connected clients may still be served.
 NEW_CLIENTS = "no_room|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
+
+
+def _by_node(series: str) -> str:
+    """The highest value that any exporter has for each node of each master."""
+    return f"max by (master_name, node) ({series} {WITH_MASTER})"
 
 
 def _measured(series: str, words: str) -> str:
@@ -72,8 +78,8 @@ RULES: list[Rule] = [
     define("redis:rto_objective_seconds", 'max by (service, scope) (ha_rto_objective_seconds{service="redis"})', recorded=True),
     define(
         "redis:set_of_node",
-        why="A node's own series do not name its master, so the rule adds that label.",
-        expr="topk by (node) (1, group by (node, master_name) (redis_sentinel_node_up))"),
+        why="A node's own series do not name its master, so the rules add that label. Two sites may use one address.",
+        expr="topk by (job, instance, node) (1, group by (job, instance, node, master_name) (redis_sentinel_node_up))"),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
         expr="""
@@ -215,7 +221,8 @@ RULES: list[Rule] = [
             }} missing""",
         description="""
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is
-            down, cut off, or no longer monitors this master.""",
+            down, cut off, or no longer monitors this master"""
+        + causes("redis", "master_name", "fewer_sentinels|sentinel_missing") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -317,7 +324,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}: a replica can be disconnected for only {{ $value | humanizeDuration }}",
         description="""
             At the current write rate, the master's backlog covers less time than the objective requires. A replica that
-            is disconnected for longer needs a full resynchronisation, which puts load on the master.""",
+            is disconnected for longer needs a full resynchronisation, which puts load on the master"""
+        + causes("redis", "master_name", "backlog_below_objective") + ".",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -359,12 +367,11 @@ RULES: list[Rule] = [
 
     alert(
         "RedisAofWriteFailing", P1, for_="90s",
-        expr="""
+        expr=f"""
             (
-              max by (node) (fresh(redis_sentinel_persistence_aof_write_ok)) == 0
-              unless on (node) max by (node) (redis_sentinel_persistence_aof_enabled) == 0
-            )
-            + on (node) group_left (master_name) redis:set_of_node""",
+              {_by_node('fresh(redis_sentinel_persistence_aof_write_ok)')} == 0
+              unless on (master_name, node) {_by_node('redis_sentinel_persistence_aof_enabled')} == 0
+            )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file",
         description="""
             The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over.
@@ -373,17 +380,18 @@ RULES: list[Rule] = [
 
     alert(
         "RedisRdbFailing", P2, for_="5m",
-        expr="""
+        expr=f"""
             (
-              max by (node) (redis_sentinel_persistence_rdb_ok) == 0
-              or max by (node) (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1) == 0
-            )
-            + on (node) group_left (master_name) redis:set_of_node""",
+              {_by_node('redis_sentinel_persistence_rdb_ok')} == 0
+              or max by (master_name, node) (
+                (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1) {WITH_MASTER}) == 0
+            )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot save its snapshot",
         description="""
             The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
-            well.""",
+            well"""
+        + causes("redis", "master_name", "rdb|aof_rewrite_failed") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -393,20 +401,19 @@ RULES: list[Rule] = [
     record(
         "redis:node_errors:increase3m",
         why="A failover causes a few of these errors for up to a minute, which is shorter than the alerts wait.",
-        expr="""
-            (max by (node, error) (
-              increase(redis_sentinel_node_errors_total{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}[3m])
-              unless redis:errors_stopped) > 0)
-            * on (node) group_left (master_name) redis:set_of_node"""),
+        expr=f"""
+            (max by (master_name, node, error) ((
+              increase(redis_sentinel_node_errors_total{{error=~"MISCONF|NOREPLICAS|OOM|READONLY"}}[3m])
+              unless redis:errors_stopped) {WITH_MASTER}) > 0)"""),
     record(
         "redis:harmful_rejections",
         why="The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.",
-        expr="max by (node, kind) (redis_sentinel_rejections_harmful)"),
+        expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
     alert(
         "RedisWritesRefused", P1, for_="4m",
         expr="""
             redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
-            unless on (node) redis:harmful_rejections{kind="writes"} == 0""",
+            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: refused writes with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
@@ -419,34 +426,39 @@ RULES: list[Rule] = [
         "RedisReadOnlyErrors", P1, for_="4m",
         expr="""
             redis:node_errors:increase3m{error="READONLY"}
-            unless on (node) redis:harmful_rejections{kind="writes"} == 0""",
+            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: clients tried to write to this replica {{ $value |
             humanize }} times in the last three minutes""",
         description="""
             They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
-            the master.""",
+            the master"""
+        + causes("redis", "master_name", "writes_to_replica") + ".",
         dashboard=FAILOVER, of="master_name"),
 
-    define("redis:masters", 'label_replace(ha_active{service="redis"} == 1, "node", "$1", "holder", "(.+)")'),
+    define(
+        "redis:masters",
+        expr="""
+            label_replace(label_replace(
+              ha_active{service="redis"} == 1, "node", "$1", "holder", "(.+)"), "master_name", "$1", "scope", "(.+)")"""),
     define(
         "redis:refused_clients:increase3m",
         why="""
             Only on masters. Health checks cause NOAUTH, which an older exporter cannot tell apart. Sentinels that cannot
             log in have an alert of their own.""",
-        expr="""
+        expr=f"""
             (
-              max by (node, error) (
-                increase(redis_sentinel_node_errors_total{error=~"WRONGPASS|NOAUTH|NOPERM"}[3m])
-                unless redis:errors_stopped)
+              max by (master_name, node, error) ((
+                increase(redis_sentinel_node_errors_total{{error=~"WRONGPASS|NOAUTH|NOPERM"}}[3m])
+                unless redis:errors_stopped) {WITH_MASTER})
               > scalar(redis:refused_clients_tolerated)
             )
-            * on (node) group_left (master_name) redis:set_of_node
-            and on (node) redis:masters
-            unless on (node) redis:harmful_rejections{kind="clients"} == 0
-            unless on (node, error) (
-              redis_sentinel_node_errors_total{error="NOAUTH"} unless on (node) redis:harmful_rejections)
-            unless on (master_name) redis:failover_blocked:fresh{reason="sentinels_rejected"}"""),
+            and on (master_name, node) redis:masters
+            unless on (master_name, node) redis:harmful_rejections{{kind="clients"}} == 0
+            unless on (master_name, node, error) (
+              max by (master_name, node, error) (redis_sentinel_node_errors_total{{error="NOAUTH"}} {WITH_MASTER})
+              unless on (master_name, node) redis:harmful_rejections)
+            unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
     alert(
         "RedisClientsRefused", P1, for_="2m",
         expr="redis:refused_clients:increase3m",
@@ -485,26 +497,25 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
-    define("redis:aof_off", "max by (node) (redis_sentinel_persistence_aof_enabled) == 0"),
+    record("redis:aof_off", f"{_by_node('redis_sentinel_persistence_aof_enabled')} == 0"),
     record(
         "redis:unsaved_changes:stale",
-        expr="""
-            max by (node) (redis_sentinel_persistence_unsaved_changes) > 0
-            and on (node)
-            time() - max by (node) (redis_sentinel_persistence_rdb_last_save_timestamp_seconds)
+        expr=f"""
+            {_by_node('redis_sentinel_persistence_unsaved_changes')} > 0
+            and on (master_name, node)
+            time() - {_by_node('redis_sentinel_persistence_rdb_last_save_timestamp_seconds')}
               > scalar(redis:snapshot_patience_seconds)"""),
     alert(
         "RedisPersistenceOff", P1, for_="5m",
         why="A replica that is never promoted endangers no data.",
-        expr="""
+        expr=f"""
             (
               label_replace(redis:aof_off, "kind", "aof", "", "")
               or label_replace(redis:unsaved_changes:stale, "kind", "rdb", "", "")
-              or label_replace(redis:unsaved_changes:stale and on (node) redis:aof_off, "kind", "any", "", "")
+              or label_replace(redis:unsaved_changes:stale and on (master_name, node) redis:aof_off, "kind", "any", "", "")
             )
-            * on (node) group_left (master_name) redis:set_of_node
             and on (master_name, kind) redis:promised_persistence
-            unless on (node) redis_sentinel_node_replica_priority == 0""",
+            unless on (master_name, node) {_by_node('redis_sentinel_node_replica_priority')} == 0""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: does not save its data (expected persistence: {{
             $labels.kind }})""",
@@ -516,34 +527,34 @@ RULES: list[Rule] = [
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
         why="A cache that evicts keys is meant to be full.",
-        expr="""
+        expr=f"""
             (
-              max by (node) (redis_sentinel_node_memory_used_bytes)
-              / on (node) (max by (node) (redis_sentinel_node_memory_max_bytes) > 0)
-              * on (node) group_left (master_name) redis:set_of_node
+              {_by_node('redis_sentinel_node_memory_used_bytes')}
+              / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)
             )
             > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
-            unless on (node) redis_sentinel_node_memory_evicts == 1""",
+            unless on (master_name, node) {_by_node('redis_sentinel_node_memory_evicts')} == 1""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
             limit""",
         description="""
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
-            out what has grown, or raise maxmemory while the host has memory left.""",
+            out what has grown, or raise maxmemory while the host has memory left"""
+        + causes("redis", "master_name", "memory") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
         "redis:clients:ratio",
-        expr="""
-            max by (node) (redis_sentinel_node_connected_clients)
-            / on (node) (max by (node) (redis_sentinel_node_max_clients) > 0)
-            * on (node) group_left (master_name) redis:set_of_node"""),
+        expr=f"""
+            {_by_node('redis_sentinel_node_connected_clients')}
+            / on (master_name, node) ({_by_node('redis_sentinel_node_max_clients')} > 0)"""),
     alert(
         "RedisClientsNearLimit", P2, for_="5m",
         why="Short connections can fill the table between two scrapes, so lasting rejections count as well.",
-        expr="""
+        expr=f"""
             redis:clients:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_clients_objective_ratio)
-            or redis:clients:ratio and on (node) increase(redis_sentinel_node_rejected_connections_total[3m]) > 0
+            or redis:clients:ratio
+              and on (master_name, node) {_by_node('increase(redis_sentinel_node_rejected_connections_total[3m])')} > 0
             or max by (sentinel) (
               redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
               and (
@@ -557,7 +568,8 @@ RULES: list[Rule] = [
             }}: {{ $value | humanizePercentage }} of the allowed clients are connected""",
         description="""
             At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel
-            may then declare the master down.""",
+            may then declare the master down"""
+        + causes("redis", "master_name", "no_room|refused_connections") + ".",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -711,11 +723,11 @@ RULES: list[Rule] = [
         why="""
             A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
             increase(), which extrapolates. A node that is down has no counter.""",
-        expr="""
+        expr=f"""
             max by (service, scope, node, kind) (label_replace(label_replace(label_replace(
-              max by (node) (
+              max by (master_name, node) ((
                 last_over_time(redis_sentinel_node_restarts_total[5m]) - min_over_time(redis_sentinel_node_restarts_total[1h]))
-              * on (node) group_left (master_name) redis:set_of_node,
+                {WITH_MASTER}),
               "scope", "$1", "master_name", "(.+)"), "service", "redis", "", ""), "kind", "restart", "", ""))"""),
     alert(
         "RedisFailover", P2, labels={"master_name": "{{ $labels.scope }}"},

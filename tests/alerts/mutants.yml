@@ -492,13 +492,12 @@
 - {rule: "redis:unsaved_changes:stale", alert: RedisPersistenceOff, name: a recent snapshot,
    old: "> scalar(redis:snapshot_patience_seconds)", new: "> 0"}
 - {rule: "redis:promised_persistence", alert: RedisPersistenceOff, name: any promise, old: "== 1", new: ">= 0"}
-- {rule: RedisPersistenceOff, name: any means both, old: "and on (node) redis:aof_off", new: ""}
+- {rule: RedisPersistenceOff, name: any means both, old: "and on (master_name, node) redis:aof_off", new: ""}
 - {rule: RedisPersistenceOff, name: any means none,
    old: "\"any\"", new: "\"none\""}
 - {rule: RedisPersistenceOff, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: RedisMemoryNearLimit, name: boundary, old: "> on", new: ">= on"}
-- {rule: RedisMemoryNearLimit, name: no limit is a limit of nothing, old: "(redis_sentinel_node_memory_max_bytes) > 0",
-   new: "(redis_sentinel_node_memory_max_bytes)"}
+- {rule: RedisMemoryNearLimit, name: no limit is a limit of nothing, old: "> 0", new: ""}
 - {rule: RedisMemoryNearLimit, name: a number instead of the metric,
    old: "> on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)", new: "> 0.8"}
 - {rule: RedisMemoryNearLimit, name: for too short, old: "for: 5m", new: "for: 4m"}
@@ -509,7 +508,7 @@
    old: "fresh(", new: "("}
 - {rule: RedisAofWriteFailing, name: without its replication set, old: "group_left (master_name)", new: "group_left ()"}
 - {rule: RedisAofWriteFailing, name: of an AOF that is off,
-   old: "unless on (node) max by (node) (redis_sentinel_persistence_aof_enabled) == 0", new: ""}
+   old: "aof_enabled", new: "aof_rewriting"}
 - {rule: RedisAofWriteFailing, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisRdbFailing, name: minimum over observers, old: "(max by", new: "(min by"}
 - {rule: RedisRdbFailing, name: for too short, old: "for: 5m", new: "for: 4m"}

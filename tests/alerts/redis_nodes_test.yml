@@ -13,7 +13,8 @@ tests:
         values: 0x8 1x40
       - series: 'redis_sentinel_persistence_aof_write_ok{node="a",instance="y"}'
         values: 0x8 1x40
-      - {series: 'redis_sentinel_node_up{master_name="m",node="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="b",instance="x"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="b",instance="y"}', values: 1x60}
       - {series: 'redis_sentinel_persistence_aof_write_ok{node="b",instance="x"}', values: 0x45}
       - {series: 'redis_sentinel_persistence_aof_write_ok{node="b",instance="y"}', values: 1x45}
       - {series: 'redis_sentinel_node_up{master_name="m",node="c"}', values: 1x60}
@@ -49,7 +50,8 @@ tests:
     input_series:
       - {series: 'redis_sentinel_node_up{master_name="m",node="a"}', values: 1x60}
       - {series: 'redis_sentinel_persistence_rdb_ok{node="a"}', values: 0x25 1x35}
-      - {series: 'redis_sentinel_node_up{master_name="m",node="b"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="b",instance="x"}', values: 1x60}
+      - {series: 'redis_sentinel_node_up{master_name="m",node="b",instance="y"}', values: 1x60}
       - {series: 'redis_sentinel_persistence_rdb_ok{node="b",instance="x"}', values: 0x60}
       - {series: 'redis_sentinel_persistence_rdb_ok{node="b",instance="y"}', values: 1x60}
       - {series: 'redis_sentinel_node_up{master_name="m",node="c"}', values: 1x60}
@@ -428,3 +430,21 @@ tests:
       - eval_time: 2m
         expr: 'count by (node) (ALERTS{alertname="RedisPersistenceOff"})'
         exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisAofWriteFailing, RedisPersistenceOff: a healthy node with the same address on another site hides nothing"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_node_up{master_name="a",node="n",instance="a"}', values: 1x20}
+      - {series: 'redis_sentinel_expected_persistence{master_name="a",kind="aof",instance="a"}', values: 1x20}
+      - {series: 'redis_sentinel_persistence_aof_enabled{node="n",instance="a"}', values: 1x20}
+      - {series: 'redis_sentinel_persistence_aof_write_ok{node="n",instance="a"}', values: 0x20}
+      - {series: 'redis_sentinel_node_up{master_name="b",node="n",instance="b"}', values: 1x20}
+      - {series: 'redis_sentinel_expected_persistence{master_name="b",kind="aof",instance="b"}', values: 1x20}
+      - {series: 'redis_sentinel_persistence_aof_enabled{node="n",instance="b"}', values: 0x20}
+      - {series: 'redis_sentinel_persistence_aof_write_ok{node="n",instance="b"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (alertname, master_name) (ALERTS{alertname=~"RedisAofWriteFailing|RedisPersistenceOff"})'
+        exp_samples:
+          - {labels: '{alertname="RedisAofWriteFailing",master_name="a"}', value: 1}
+          - {labels: '{alertname="RedisPersistenceOff",master_name="b"}', value: 1}
