@@ -13,14 +13,21 @@ ALERTS_BEYOND_THE_STATUS = {
     r".+(Failover|FailoverAborted|RtoMissed|DataLost|WritesLost|TimelineWentBack|SplitBrainOver|LeaderCrashing)":
         "It reports an event that is over.",
     r".+ReloadFailed|Exporter.+|ServiceNameConflict|ConfigurationUnmatched": "It is about the installation, not the service.",
+    r"RedisSentinelTilt": "It outlasts the TILT of 30 s, which a scrape could miss.",
     r"ServerCertificateExpiring": "Its threshold is a setting of the rules.",
 }
 # P0 alerts that need a status other than good, but not a red one.
 P0_WITHOUT_OUTAGE = {"SiteDown": "It lasts until the failed site is back, although another site serves the clients."}
 # Set-ups in which a property does not hold.
-AGREEMENT_EXCEPTIONS: dict[str, str] = {}
-RESTART_EXCEPTIONS: dict[str, str] = {}
-FIRST_START_EXCEPTIONS: dict[str, str] = {}
+AGREEMENT_EXCEPTIONS: dict[str, str] = {
+    "redis-retired": "The status warns that no master is left, which was intended.",
+}
+RESTART_EXCEPTIONS: dict[str, str] = {
+    "redis-older-snapshot": "The lost writes were made while that exporter was stopped.",
+}
+FIRST_START_EXCEPTIONS: dict[str, str] = {
+    "redis-older-snapshot": "The servers keep no sign of the lost writes.",
+}
 
 
 def disagreements(seen: Seen) -> list[str]:
