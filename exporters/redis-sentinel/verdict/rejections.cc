@@ -19,8 +19,13 @@ double GrowthOf(Info::Number before, Info::Number after) {
 
 void AcceptedWork::Add(const Info& before, const Info& after, double own_writes) {
   if (before.run_id != after.run_id) return;
-  reads_ += GrowthOf(before.hits_total, after.hits_total) + GrowthOf(before.misses_total, after.misses_total);
-  writes_ += GrowthOf(before.unsaved_changes, after.unsaved_changes) - own_writes;
+  // Redis counts each element that a command touches, but a rejection only once.
+  auto in_commands = [&](double elements) {
+    return after.commands_total ? std::min(elements, GrowthOf(before.commands_total, after.commands_total)) : elements;
+  };
+  reads_ +=
+      in_commands(GrowthOf(before.hits_total, after.hits_total) + GrowthOf(before.misses_total, after.misses_total));
+  writes_ += in_commands(GrowthOf(before.unsaved_changes, after.unsaved_changes)) - own_writes;
 }
 
 void Rejections::Observe(long long rejected, double accepted, double excused_per_second, Instant at) {

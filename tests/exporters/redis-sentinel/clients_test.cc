@@ -609,6 +609,15 @@ TEST_F(KnownCauses, RejectionsCountByTheirShareOfTheWorkFromTheStart) {
   }
 }
 
+TEST_F(KnownCauses, OneLargeDeletionDoesNotOutweighManyRejectedWrites) {
+  Run(80, [&] {
+    master().errors_total = {{"OOM", 10 * second}};
+    master().unsaved_changes = 1000 * second;
+    master().commands_total = 2 * second;
+  });
+  EXPECT_EQ(Causes(), k1 + " many_writes_rejected");
+}
+
 TEST_F(KnownCauses, RejectedHealthChecksAndGreetingsAreNoFault) {
   Run(100, [&] {
     master().errors_total = {{"NOAUTH", second}, {"NOPERM", second + 7}};
