@@ -271,8 +271,19 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve. An unknown Pi-hole is a ticket if its failure would
-      # be one.
+      # An unknown Pi-hole is a ticket if its failure would be one.
+      - record: pihole:only_defective
+        expr: >-
+          group by (namespace, env, environment, team, scope) (
+            ha_cause_level_info{service="dns",level="defect",exported_service=""}
+            and time() - timestamp(ha_cause_level_info) < 90
+          )
+          unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
+            ha_cause_level_info{alert="PiholeNobodyLooking",exported_service=""}
+            and time() - timestamp(ha_cause_level_info) < 90
+          )
+
+      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
       - alert: PiholeNobodyLooking
         expr: >-
           (
@@ -296,14 +307,7 @@ groups:
                 "scope", "all", "", ""
               )
             )
-            unless on (namespace, env, environment, team, scope) (
-              ha_cause_level_info{service="dns",level="defect",exported_service=""}
-              and time() - timestamp(ha_cause_level_info) < 90
-              unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{alert="PiholeNobodyLooking",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
-              )
-            )
+            unless on (namespace, env, environment, team, scope) pihole:only_defective
           )
           or (
             max by (namespace, env, environment, team, service, scope) (
@@ -508,6 +512,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: pihole-2
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: pihole:event_window_seconds = 3600.
       - record: pihole:last_outage_low_seconds

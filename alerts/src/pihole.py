@@ -250,10 +250,12 @@ RULES: list[Rule] = [
             Configure the exporter with a name that is on its lists.""",
         dashboard=HEALTH),
 
-    define(
+    record(
         "pihole:only_defective",
         why="An unknown Pi-hole is a ticket if its failure would be one.",
-        expr=f'fresh(ha_cause_level_info{{service="dns",level="defect"}}) unless on () {declared("PiholeNobodyLooking")}'),
+        expr=f"""
+            group by (scope) (fresh(ha_cause_level_info{{service="dns",level="defect"}}))
+            unless on () {declared("PiholeNobodyLooking")}"""),
     alert(
         "PiholeNobodyLooking", P1, for_="90s",
         why="PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",

@@ -392,7 +392,7 @@ Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep) {
 }
 
 const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes) {
-  if (routes.no > 0 || (piholes.no > 0 && piholes.yes == 0)) return &kNoDns;
+  if (routes.no > 0 || (piholes.no > 0 && piholes.yes + piholes.unknown == 0)) return &kNoDns;
   if (piholes.no > 1) return &kSeveralDown;
   // An unknown state pages only where a failure would.
   const bool may_be_down = routes.unknown > 0 || piholes.yes == 0 || piholes.no + piholes.unknown > 1;

@@ -144,7 +144,7 @@ def dns_healthy_noisy_client(scene: Scene) -> None:
     send_queries(noisy, pihole.address, 0.02)
 
 
-@setup(warns="PiholeNeedsAttention", up=1, cause="never_responded", seconds=30)
+@setup(warns="PiholeNeedsAttention", up=1, cause="never_responded")
 def dns_healthy_replica_ignores_exporter(scene: Scene) -> None:
     """One of two Pi-holes has never responded to the exporter. Even its failure would be only a ticket."""
     piholes = [Pihole(scene.machine("pi1")), Pihole(scene.machine("pi2"), dns="silent")]

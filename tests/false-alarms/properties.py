@@ -20,6 +20,7 @@ ALERTS_BEYOND_THE_STATUS = {
 P0_WITHOUT_OUTAGE = {"SiteDown": "It lasts until the failed site is back, although another site serves the clients."}
 # Set-ups in which a property does not hold.
 AGREEMENT_EXCEPTIONS: dict[str, str] = {
+    "dns-blocking-off": "PiholeBlockingOff waits for its objective in its condition, so it is never pending.",
     "redis-retired": "The status warns that no master is left, which was intended.",
 }
 RESTART_EXCEPTIONS: dict[str, str] = {
