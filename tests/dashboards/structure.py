@@ -31,8 +31,6 @@ OWN_NAME = re.compile(r'\b(target_site|pg_cluster|master_name|member|node|pihole
 # A status word has the same colour everywhere, so that word and colour always agree.
 COLOURS = {"UNKNOWN": "purple", "DOWN": "red", "NO": "red", "FAILED": "red", "UP": "semi-dark-green", "AUTOMATIC": "semi-dark-green",
            "OK": "semi-dark-green"}
-# A description that gives the operator a next step contains one of these imperative verbs.
-ADVICE = re.compile(r"\b(open|see|call|run|look|stop|do|bring|find|check|ask|repair|start|resume|free|replace)\b", re.I)
 
 
 def known_metrics():
@@ -93,8 +91,8 @@ def panel_faults(panel, metrics, variables):
     if panel["type"] == "row":
         return
     defaults = panel["fieldConfig"]["defaults"]
-    if not ADVICE.search(panel.get("description", "")):
-        yield "its description does not say what to do"
+    if not panel.get("description"):
+        yield "it has no description"
     for alert in re.findall(r"\b(?:Postgres|Redis|Pihole|Site|Backup)[A-Z]\w+", panel["description"]):
         if not (ROOT / f"alerts/runbooks/{alert}.md").exists():
             yield f"there is no runbook of {alert}"

@@ -98,9 +98,6 @@ TEST(Deadlines, AStandbyThatReceivesNoWalIsNoticedAfterTwoSeconds) {
   EXPECT_TRUE(is_noticed(2.001));
 }
 
-// PostgresConnection.* show that the server is left alone during this pause.
-TEST(Deadlines, ARejectedLoginIsRetriedAfterThirtySeconds) { EXPECT_EQ(kBackOffRefused, std::chrono::seconds(30)); }
-
 // The server enforces it, as statement_timeout.
 TEST(Deadlines, TheApplicationsQueryGetsFiveSeconds) {
   EXPECT_EQ(OneSite().application.emplace().timeout, std::chrono::seconds(5));

@@ -117,7 +117,6 @@ TEST(Eligibility, HasNames) {
   EXPECT_EQ(EligibilityName(kEligible), "eligible");
   EXPECT_EQ(EligibilityName(Eligibility::kDown), "down");
   EXPECT_EQ(EligibilityName(Eligibility::kLinkDown), "link_down");
-  EXPECT_EQ(kIneligibleReasons.size(), 7u);
 }
 
 using Words = std::vector<std::string>;

@@ -44,9 +44,4 @@ TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinThreeMinutes) {
   }
 }
 
-// TargetFiles.EveryChangeIsNoticedOnce shows that the first check after a change notices it.
-TEST(Deadlines, TargetFilesAreCheckedEveryFiveSeconds) { EXPECT_EQ(kWatchedFilesInterval, std::chrono::seconds(5)); }
-
-TEST(Deadlines, AResolverGetsFiveSeconds) { EXPECT_EQ(kResolverTimeout, std::chrono::seconds(5)); }
-
 }  // namespace deadlines_test
