@@ -62,7 +62,7 @@ class RedisExporter(OnMachine0):
         super().__init__(lab, program, config)
 
 
-def exporter_program(argument, name="postgres-ha-exporter", build=ROOT + "/build"):
+def exporter_program(argument, name="postgres-ha-exporter", build=ROOT + "/build-test"):
     """Returns the program to test: the given one, or the one in the build directory."""
     program = argument or os.path.join(build, name)
     if not os.access(program, os.X_OK):

@@ -30,7 +30,7 @@ def part(text: str) -> slice:
 
 
 def add_build_option(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--build", type=os.path.realpath, default=ROOT + "/build", metavar="DIR")
+    parser.add_argument("--build", type=os.path.realpath, default=ROOT + "/build-test", metavar="DIR")
 
 
 def add_options(parser: argparse.ArgumentParser, at_once: Optional[int] = None) -> None:
