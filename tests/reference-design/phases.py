@@ -12,7 +12,7 @@ from world import PUBLIC_ADDRESSES, RESOLVER, replace_in
 
 MANUAL = (FOLDER / "README.md").read_text()
 # These tickets report a past event, and stay open for an hour or more.
-EVENTS = {"PostgresFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
+EVENTS = {"PostgresFailover", "RedisFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
 
 
 def eventually(what, condition, seconds=600):
@@ -184,8 +184,11 @@ def down_and_up(world):
     eventually("the Pi-holes are monitored again", lambda: world.cloud.query("pihole_filtering == 3"))
     eventually("all Redis nodes have new addresses", lambda: len(redis_nodes() - before) == 6)
     await_quiet(world)
-    untrue = [one for one in world.notifications if re.search("Lost|SplitBrain|Conflict|Piholes?Down|RedisFailover$", one["alertname"])]
+    untrue = [one for one in world.notifications if re.search("Lost|SplitBrain|WithoutStandby|Conflict|Piholes?Down", one["alertname"])]
     assert not untrue, untrue
+    # The exporter cannot know whether a master at a new address is the old one, and its ticket must claim no more.
+    for one in notified(world, "RedisFailover"):
+        assert one["kind"] == "unseen" and "is the master's address in place of" in one["summary"], one
 
 
 def panels_of(site):
@@ -243,7 +246,7 @@ AFTER_THE_LOSS = {
     "PostgreSQL cluster": ["sentinel . 1"],
     "PostgreSQL members": ["cloud/postgres-primary . cloud . primary"],
     "Redis Sentinel": ["cloud/mymaster . 3"],
-    "Redis nodes": ["UP . master"],
+    "Redis nodes": ["cloud/mymaster.*UP . master"],
     "PostgreSQL transactions": ["sentinel"],
     "Redis commands": ["cloud"],
     "Exporters": ["10.0.0.1:10061 . DOWN", "10.0.0.2:10061 . UP"],
