@@ -961,6 +961,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A recorded series that ends while Prometheus restarts stays visible for five minutes, so its age is checked.
+      # Thresholds: postgres:freshness_seconds = 90.
       - alert: PostgresSiteWithoutStandby
         expr: >-
           postgres:sites_without_standby
@@ -975,6 +977,7 @@ groups:
               )
             ) == 1
           )
+          and time() - timestamp(postgres:sites_without_standby) < 90
           unless (
             group by (namespace, env, environment, team, pg_cluster, target_site) (
               label_replace(

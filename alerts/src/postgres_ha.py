@@ -494,8 +494,10 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
+        why="A recorded series that ends while Prometheus restarts stays visible for five minutes, so its age is checked.",
         expr="""
             postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
+            and time() - timestamp(postgres:sites_without_standby) < scalar(postgres:freshness_seconds)
             unless on (pg_cluster, target_site) (
               postgres:unmonitored_sites unless on (pg_cluster, target_site) postgres:member_up:fresh
             )""",

@@ -438,3 +438,13 @@ tests:
       - eval_time: 5m
         expr: 'count by (site) (ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"})'
         exp_samples: [{labels: '{site="cloud"}', value: 1}]
+
+  - name: "PostgresSiteWithoutStandby: quiet if the standby returned while Prometheus restarted"
+    interval: 15s
+    input_series:
+      - {series: 'postgres:sites_without_standby{pg_cluster="a",target_site="cloud"}', values: 1 _x20}
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x20}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="cloud"}', values: 1x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="cloud",member="pg3"}', values: 1x20}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: PostgresSiteWithoutStandby}
