@@ -322,6 +322,7 @@ groups:
             or backup_place_state{exported_place!=""}
             or backup_place_state{exported_target_site!=""}
             or backup_place_state{exported_state!=""}
+            or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
             or backup_retention_objective_seconds{exported_backup!=""}
             or backup_drill_age_objective_seconds{exported_drill!=""}
           )

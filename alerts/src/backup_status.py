@@ -232,6 +232,7 @@ RULES: list[Rule] = [
 
     labels_renamed(FILE, {
         **dict.fromkeys(("place", "target_site", "state"), "backup_place_state"),
+        "scope": 'ha_cause_level_info{service="backup"}',
         "backup": "backup_retention_objective_seconds", "drill": "backup_drill_age_objective_seconds"}),
 
     define("backup:watched_for_a_day", "backup_place_bytes and backup_place_bytes offset 1d"),
