@@ -53,7 +53,7 @@ lab_tests(pihole 600
   SLOW PiholeSeatsLab.NeverMoreThanOneInAThousandPollsWithRestarts)
 target_sources(pihole_lab_test PRIVATE exporters/pihole/fake_pihole.cc)
 lab_tests(site-probe 400 site-probe
-  BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart)
+  BASIC SiteOutagesLab.AnOutageContinuesAcrossARestart/Killed)
 lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
   SLOW AsRoot/*/reduced AsRoot/*/minimal BarmanCloudLab.* PromotionLab.*)
 
