@@ -184,11 +184,9 @@ def down_and_up(world):
     eventually("the Pi-holes are monitored again", lambda: world.cloud.query("pihole_filtering == 3"))
     eventually("all Redis nodes have new addresses", lambda: len(redis_nodes() - before) == 6)
     await_quiet(world)
-    untrue = [one for one in world.notifications if re.search("Lost|SplitBrain|WithoutStandby|Conflict|Piholes?Down", one["alertname"])]
+    untrue = [one for one in world.notifications
+              if re.search("Lost|SplitBrain|WithoutStandby|Conflict|Piholes?Down|RedisFailover$", one["alertname"])]
     assert not untrue, untrue
-    # The exporter cannot know whether a master at a new address is the old one, and its ticket must claim no more.
-    for one in notified(world, "RedisFailover"):
-        assert one["kind"] == "unseen" and "is the master's address in place of" in one["summary"], one
 
 
 def panels_of(site):
