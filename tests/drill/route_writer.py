@@ -18,8 +18,8 @@ def state_of(attempt):
 
 
 class RouteWriter(Client):
-    def __init__(self, lab):
-        self.lab = lab
+    def __init__(self, lab, port="HAPROXY_RW_PORT"):
+        self.lab, self.port = lab, lab[port]
         # In step with another client each would always get the same server of HAProxy's turns.
         super().__init__(self.write, interval_seconds=EVERY_S, at_once=MOST_AT_ONCE, jitter=0.5, numbers=ground_truth.numbers)
 
@@ -28,7 +28,7 @@ class RouteWriter(Client):
         self.attempts.sort(key=lambda attempt: attempt.begin)
 
     def write(self, number):
-        session = self.lab.session(self.lab["HAPROXY_RW_PORT"], "app", self.lab["APP_DATABASE"], sslmode="disable",
+        session = self.lab.session(self.port, "app", self.lab["APP_DATABASE"], sslmode="disable",
                                    options="-c statement_timeout=2000")
         with contextlib.closing(session):
             session.cursor().execute(ground_truth.INSERT, (number,))

@@ -12,7 +12,9 @@ PHASES = ("detect", "elect", "promote", "route")
 
 def drill(lab, exporter, name):
     before, leader = measured.ready(lab, exporter), lab.leader()
-    writer = route_writer.RouteWriter(lab)
+    # For some seconds HAProxy alternates between the old and the new leader. If the writer took some of the exporter's turns,
+    # chance would decide how many of the exporter's few sessions reach each.
+    writer = route_writer.RouteWriter(lab, "HAPROXY_TWIN_PORT")
     wait_for(10, "rows are written", lambda: len(writer.attempts) > 50)
     since = time.monotonic()
     if name == "route-switchover":

@@ -181,7 +181,7 @@ class Cluster:
         member.add_service("patroni", ["patroni", "patroni.yml"])
 
     def start_proxy(self, proxy: Host, global_lines: Sequence[str] = (), defaults: Sequence[str] = ("retries 2",),
-                    stats: Sequence[str] = ("bind :7000", "stats show-legends")) -> None:
+                    stats: Sequence[str] = ("bind :7000", "stats show-legends"), last_section: Sequence[str] = ()) -> None:
         """Starts or restarts HAProxy for the current members, with these further lines in its sections."""
         servers = [f"server {m.name} {m.endpoint(self.backend_port)} check port {m.port(8008)}" for m in self.members]
         checks = f"default-server inter {self.check_interval_seconds}s fall 3 rise 2 on-marked-down shutdown-sessions"
@@ -192,7 +192,7 @@ class Cluster:
         for name, (port, request) in self.routes.items():
             sections.append(["listen " + name, "bind " + proxy.listen_on(port), "option httpchk " + request,
                              "http-check expect status 200", checks, *servers])
-        add_haproxy(proxy, "".join("\n  ".join(lines) + "\n" for lines in sections))
+        add_haproxy(proxy, "".join("\n  ".join(lines) + "\n" for lines in (*sections, last_section)))
 
     def _create_data(self) -> None:
         """A copy of the stopped first member is much cheaper than a base backup."""

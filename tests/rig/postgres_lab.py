@@ -307,7 +307,16 @@ class PostgresLab(Lab):
                  "http-request use-service prometheus-exporter if { path /metrics }"]
         # With retries, HAProxy 3.0 forgets a session whose server is marked down between two tries, and PostgreSQL's WAL
         # receiver would wait for ever.
-        self.cluster().start_proxy(proxy, global_lines, ["maxconn 200", "retries 0"], stats)
+        self.cluster().start_proxy(proxy, global_lines, ["maxconn 200", "retries 0"], stats, self._twin_listener())
+
+    def _twin_listener(self) -> list[str]:
+        """With LAB_TWIN=1, a second write port has the same servers and checks as the first, but takes its own turns among them."""
+        if not self.option("TWIN"):
+            return []
+        self.reserve("HAPROXY_TWIN")
+        servers = [f"server {member.name} {member.endpoint(5432)} track primary/{member.name} on-marked-down shutdown-sessions"
+                   for member in self.cluster().members]
+        return ["listen twin", f"bind 127.0.0.1:{self.port('HAPROXY_TWIN')}", *servers]
 
     def _statistics(self, address: str = "127.0.0.1") -> list[dict[str, str]]:
         return list(csv.DictReader(http(f"http://{address}:{self.port('HAPROXY_STATS')}/;csv", seconds=1).splitlines()))
