@@ -39,7 +39,7 @@ groups:
             "valid" }}; the newest file is good{{ else }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good.
-            The exporter's status page shows the reason.
+            The exporter's status page shows the reason. Fix it, and start the backup again.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           dashboard_url: >-
@@ -69,7 +69,8 @@ groups:
           summary: "{{ $labels.backup }}: no valid backup is left in any place"
           description: >-
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
-            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
+            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored. Check the
+            mount, and make a full backup now.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNoneLeft.md{{ end }}
           dashboard_url: >-
@@ -97,7 +98,7 @@ groups:
           summary: "{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}"
           description: >-
             A backup was due, and its grace period is over. The run did not start, is still running, writes its file to
-            another place, or has copied old data.
+            another place, or has copied old data. Unless it is running, start it manually.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupMissed.md{{ end }}
           dashboard_url: >-
@@ -123,7 +124,7 @@ groups:
           summary: "{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}"
           description: >-
             The exporter has not found a single file that would restore. Often its configuration names the wrong folder or
-            the wrong pattern for file names.
+            the wrong pattern for file names. Compare the folder with files.names.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeverSucceeded.md{{ end }}
           dashboard_url: >-
@@ -149,7 +150,8 @@ groups:
             the WAL archive
           description: >-
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts
-            as a gap. The exporter's status page shows what is missing.
+            as a gap. The exporter's status page shows what is missing. Copy that into the archive, or make a new base
+            backup.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalGap.md{{ end }}
           dashboard_url: >-
@@ -183,7 +185,7 @@ groups:
           summary: "{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old"
           description: >-
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
-            archive_timeout is not set.
+            archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalOld.md{{ end }}
           dashboard_url: >-

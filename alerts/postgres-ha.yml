@@ -1193,7 +1193,7 @@ groups:
             .Labels.is }}{{ end }}
           description: >-
             Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients
-            after a failover to it.
+            after a failover to it. Read the error in its log.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
           dashboard_url: >-
@@ -1341,7 +1341,8 @@ groups:
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
-            steps down after about ttl seconds. No member can be promoted until etcd is back.
+            steps down after about ttl seconds. No member can be promoted until etcd is back. Start the etcd members that
+            have stopped.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
           dashboard_url: >-
@@ -1524,7 +1525,8 @@ groups:
           summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: no WAL archived for {{ $value | humanizeDuration }}"
           description: >-
             Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that point, and
-            pg_wal grows until the disk is full, which stops the leader.
+            pg_wal grows until the disk is full, which stops the leader. Fix the error in PostgreSQL's log, and delete
+            nothing in pg_wal.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresArchiverFailing.md{{ end }}
           dashboard_url: >-
@@ -1590,18 +1592,20 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: unknown state of{{ range printf
+            {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf
             "postgres:without_verdict{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query | sortByLabel "service" }} {{ .Labels.service }}{{ end }}{{
-            range printf "postgres:unseen_members:count{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "state" }}; {{
-            .Value }} {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}{{ range printf
-            "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.env $labels.environment $labels.team | query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{
+            $unknown.Labels.service | reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read
+            port" }}{{ end }}{{ range printf
+            "postgres:unseen_members:count{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "state" }}; {{ .Value }} {{
+            if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}{{ range printf "group by (who,
+            is) (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
+            Check the exporter's password, pg_hba.conf and the network.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -2360,7 +2364,7 @@ groups:
           description: >-
             A frozen leader came back and took its lock from the member that had been promoted meanwhile. Everything written
             in between was discarded, and Patroni's history does not show it. The member that led in between may still hold
-            it.
+            it. Pause Patroni, and copy that member's data.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTimelineWentBack.md{{ end }}
           dashboard_url: >-

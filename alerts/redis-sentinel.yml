@@ -101,7 +101,8 @@ groups:
             .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
-            }}. {{ end }}Clients have been unable to write for longer than a failover may take.
+            }}. {{ end }}Clients have been unable to write for longer than a failover may take. Check the master's process
+            and machine. Without persistence, fail over instead of restarting it.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           dashboard_url: >-
@@ -162,7 +163,8 @@ groups:
             The master is not down, but new connections fail at the address that clients use{{ range printf "group by (who,
             is) (ha_cause_info{service='redis_rw',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Repair that route, or point the clients at the
+            master.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWriteRouteDown.md{{ end }}
           dashboard_url: >-
@@ -308,7 +310,8 @@ groups:
           description: >-
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master that their
             Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each other, or were
-            configured separately. If one only names a loopback address, its clients fail instead.
+            configured separately. If one only names a loopback address, its clients fail instead. Restore the connections
+            between the Sentinels.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelsDisagree.md{{ end }}
           dashboard_url: >-
@@ -410,7 +413,7 @@ groups:
             by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Fix that before any work on the master.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverNotPossible.md{{ end }}
           dashboard_url: >-
@@ -609,7 +612,7 @@ groups:
             min-replicas-to-write requires{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Free memory, or restore the replicas.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesRefused.md{{ end }}
           dashboard_url: >-
@@ -942,7 +945,7 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             What clients write to the master does not reach these replicas. If one of them is promoted, those writes are
-            lost.
+            lost. Point them at the master with REPLICAOF.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
           dashboard_url: >-
@@ -1065,7 +1068,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
-            disk is full. A replica would lose in a restart what it has received since.
+            disk is full. A replica would lose in a restart what it has received since. Free space in the folder that CONFIG
+            GET dir names.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
@@ -1225,7 +1229,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or
-            has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
+            has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too. Switch persistence
+            on, or tell the exporter that this is a cache.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           dashboard_url: >-
@@ -1270,7 +1275,7 @@ groups:
           description: >-
             The exporter's canary writes as a client does, and fails, although the node reports that it is a writable master.
             Clients have the same problem: writes are refused, the address that the Sentinels announce cannot be reached, or
-            the master hangs for moments.
+            the master hangs for moments. Try a write from an application's host.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
           dashboard_url: >-
@@ -1362,7 +1367,7 @@ groups:
           description: >-
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
             and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
-            are wrong.
+            are wrong. Try a Sentinel from the exporter's host.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
           dashboard_url: >-

@@ -498,7 +498,7 @@ groups:
             $labels.team | query }}The site still passes the DNS provider's check, so the provider will not fail over. Fail
             over manually. {{ end }}Users were sent to this site when it stopped serving the public name. If another site is
             up, the DNS provider should fail over, and users follow as their caches expire. The alert lasts until this site
-            is up again.
+            is up again. Check that DNS moves the users, and then repair the site.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDown.md{{ end }}
           dashboard_url: >-
@@ -554,7 +554,7 @@ groups:
           description: >-
             The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider would
-            not fail over.
+            not fail over. Repair it before any work on the active site.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteStandbyNotReady.md{{ end }}
           dashboard_url: >-
@@ -703,7 +703,7 @@ groups:
             "is" }}{{ end }}
           description: >-
             Clients of other resolvers are served. This resolver returns another address for the public name, or none, so its
-            clients cannot reach the service.
+            clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
           dashboard_url: >-
@@ -992,7 +992,9 @@ groups:
             "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
             $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
             }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
-          description: A check that is marked to page fails for every exporter that can judge it.
+          description: >-
+            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
+            and look at its last change.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
           dashboard_url: >-

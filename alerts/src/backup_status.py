@@ -41,7 +41,7 @@ RULES: list[Rule] = [
             }}; the newest file is good{{ else }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""",
         description="""
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may
-            be good. The exporter's status page shows the reason.""",
+            be good. The exporter's status page shows the reason. Fix it, and start the backup again.""",
         dashboard=OVERVIEW),
 
     define("backup:first_overdue_seconds", """
@@ -57,7 +57,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.backup }}: no valid backup is left in any place",
         description="""
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
-            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.""",
+            or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
+            Check the mount, and make a full backup now.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -71,7 +72,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}",
         description="""
             A backup was due, and its grace period is over. The run did not start, is still running, writes its
-            file to another place, or has copied old data.""",
+            file to another place, or has copied old data. Unless it is running, start it manually.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -80,7 +81,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
         description="""
             The exporter has not found a single file that would restore. Often its configuration names the wrong
-            folder or the wrong pattern for file names.""",
+            folder or the wrong pattern for file names. Compare the folder with files.names.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -94,7 +95,8 @@ RULES: list[Rule] = [
             missing from the WAL archive""",
         description="""
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not
-            follow counts as a gap. The exporter's status page shows what is missing.""",
+            follow counts as a gap. The exporter's status page shows what is missing.
+            Copy that into the archive, or make a new base backup.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -109,7 +111,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old",
         description="""
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
-            archive_timeout is not set.""",
+            archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
         dashboard=OVERVIEW),
 
     alert(

@@ -578,7 +578,7 @@ RULES: list[Rule] = [
         + member_causes("new_sessions|full|failing|starting|refused"),
         description="""
             Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all
-            clients after a failover to it.""",
+            clients after a failover to it. Read the error in its log.""",
         dashboard=HEALTH, of="pg_cluster"),
     alert(
         "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
@@ -623,7 +623,8 @@ RULES: list[Rule] = [
         + cluster_causes("etcd_silent|etcd_stuck|etcd_without_majority"),
         description="""
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
-            steps down after about ttl seconds. No member can be promoted until etcd is back.""",
+            steps down after about ttl seconds. No member can be promoted until etcd is back.
+            Start the etcd members that have stopped.""",
         dashboard=HEALTH, of="pg_cluster",
         covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE}),
     alert(
@@ -750,7 +751,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: no WAL archived for {{ $value | humanizeDuration }}",
         description="""
             Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that
-            point, and pg_wal grows until the disk is full, which stops the leader.""",
+            point, and pg_wal grows until the disk is full, which stops the leader.
+            Fix the error in PostgreSQL's log, and delete nothing in pg_wal.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -888,12 +890,14 @@ RULES: list[Rule] = [
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
         expr="max by (scope) (postgres:without_verdict)",
         summary="""
-            {{ $labels.scope }}: unknown state of{{ range printf "postgres:without_verdict{scope=%q}" $labels.scope |
-            query | sortByLabel "service" }} {{ .Labels.service }}{{ end }}{{ range printf
+            {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
+            query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
+            reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read port" }}{{ end }}{{ range printf
             "postgres:unseen_members:count{pg_cluster=%q}" $labels.scope | query | sortByLabel "state" }}; {{ .Value }}
             {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}""" + CAUSES,
         description="""
-            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.""",
+            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
+            Check the exporter's password, pg_hba.conf and the network.""",
         dashboard=OVERVIEW, of="scope"),
 
     alert(
@@ -1136,7 +1140,7 @@ RULES: list[Rule] = [
         description="""
             A frozen leader came back and took its lock from the member that had been promoted meanwhile.
             Everything written in between was discarded, and Patroni's history does not show it. The member that
-            led in between may still hold it.""",
+            led in between may still hold it. Pause Patroni, and copy that member's data.""",
         dashboard=FAILOVER, of="pg_cluster"),
 ]
 RULES = with_failed_machine(RULES, "postgres", "5m", {

@@ -107,7 +107,8 @@ RULES: list[Rule] = [
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who=''})" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
-            end }}Clients have been unable to write for longer than a failover may take.""",
+            end }}Clients have been unable to write for longer than a failover may take.
+            Check the master's process and machine. Without persistence, fail over instead of restarting it.""",
         dashboard=FAILOVER, of="scope"),
 
     define("redis:route_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis_rw"}))'),
@@ -126,7 +127,8 @@ RULES: list[Rule] = [
             and on (service, scope) redis:route_up:fresh == 0
             unless on (scope) redis:service_up:fresh == 0""",
         summary="{{ $labels.scope }}: clients have been unable to reach the master for {{ $value | humanizeDuration }}",
-        description="The master is not down, but new connections fail at the address that clients use" + causes("redis_rw") + ".",
+        description="The master is not down, but new connections fail at the address that clients use" + causes("redis_rw")
+        + ". Repair that route, or point the clients at the master.",
         dashboard=FAILOVER, of="scope"),
 
     define(
@@ -178,7 +180,8 @@ RULES: list[Rule] = [
         description="""
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master
             that their Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each
-            other, or were configured separately. If one only names a loopback address, its clients fail instead.""",
+            other, or were configured separately. If one only names a loopback address, its clients fail instead.
+            Restore the connections between the Sentinels.""",
         dashboard=FAILOVER, of="master_name"),
 
     define(
@@ -211,7 +214,8 @@ RULES: list[Rule] = [
         description="""
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports""" + causes(
                 "redis", "master_name",
-                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired") + ".",
+                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired")
+        + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|SiteLost": "master_name"}),
 
@@ -318,7 +322,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master",
         description="""
             What clients write to the master does not reach these replicas. If one of them is promoted, those
-            writes are lost.""",
+            writes are lost. Point them at the master with REPLICAOF.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -394,7 +398,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file",
         description="""
             The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over.
-            Usually the disk is full. A replica would lose in a restart what it has received since.""",
+            Usually the disk is full. A replica would lose in a restart what it has received since.
+            Free space in the folder that CONFIG GET dir names.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -438,7 +443,8 @@ RULES: list[Rule] = [
             humanize }} times in the last three minutes""",
         description="""
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it
-            than min-replicas-to-write requires""" + causes("redis", "master_name") + ".",
+            than min-replicas-to-write requires""" + causes("redis", "master_name")
+        + ". Free memory, or restore the replicas.",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -543,7 +549,8 @@ RULES: list[Rule] = [
             $labels.kind }})""",
         description="""
             The exporter's configuration says that the data must survive a restart. This node writes no append-only
-            file, or has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.""",
+            file, or has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
+            Switch persistence on, or tell the exporter that this is a cache.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -619,7 +626,7 @@ RULES: list[Rule] = [
         description="""
             The exporter's canary writes as a client does, and fails, although the node reports that it is a
             writable master. Clients have the same problem: writes are refused, the address that the Sentinels
-            announce cannot be reached, or the master hangs for moments.""",
+            announce cannot be reached, or the master hangs for moments. Try a write from an application's host.""",
         dashboard=FAILOVER, of="master_name"),
 
     # Blindness: the state is unknown.
@@ -656,7 +663,7 @@ RULES: list[Rule] = [
         description="""
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
             addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
-            or the network are wrong.""",
+            or the network are wrong. Try a Sentinel from the exporter's host.""",
         dashboard=OVERVIEW),
 
     *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),

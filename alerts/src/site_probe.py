@@ -274,7 +274,7 @@ RULES: list[Rule] = [
             $labels.target_site | query }}The site still passes the DNS provider's check, so the provider will not fail
             over. Fail over manually. {{ end }}Users were sent to this site when it stopped serving the public name.
             If another site is up, the DNS provider should fail over, and users follow as their caches expire. The alert
-            lasts until this site is up again.""",
+            lasts until this site is up again. Check that DNS moves the users, and then repair the site.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -295,7 +295,7 @@ RULES: list[Rule] = [
         description="""
             The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider
-            would not fail over.""",
+            would not fail over. Repair it before any work on the active site.""",
         dashboard=FAILOVER),
 
     define(
@@ -354,7 +354,7 @@ RULES: list[Rule] = [
             }}{{ end }}""",
         description="""
             Clients of other resolvers are served. This resolver returns another address for the public name, or none,
-            so its clients cannot reach the service.""",
+            so its clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.""",
         dashboard=FAILOVER),
     alert(
         "SiteAddressDown", P1, for_="2m", site=TARGET_SITE,
@@ -485,7 +485,9 @@ RULES: list[Rule] = [
             and on (target_site, check) site_check_pages
             unless on (target_site) site:up == 0""",
         summary=AT_SITE + "{{ $labels.check }} fails" + CHECK_CAUSE,
-        description="A check that is marked to page fails for every exporter that can judge it.",
+        description="""
+            A check that is marked to page fails for every exporter that can judge it.
+            Try the target from another network, and look at its last change.""",
         dashboard=HEALTH),
 
     alert(

@@ -28,17 +28,17 @@ BackupFailed:
   dashboard: sentinel-ha-overview
   description: >-
     The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good. The
-    exporter's status page shows the reason.
+    exporter's status page shows the reason. Fix it, and start the backup again.
 BackupMissed:
   dashboard: sentinel-ha-overview
   description: >-
     A backup was due, and its grace period is over. The run did not start, is still running, writes its file to another
-    place, or has copied old data.
+    place, or has copied old data. Unless it is running, start it manually.
 BackupNeverSucceeded:
   dashboard: sentinel-ha-overview
   description: >-
     The exporter has not found a single file that would restore. Often its configuration names the wrong folder or the
-    wrong pattern for file names.
+    wrong pattern for file names. Compare the folder with files.names.
 BackupNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
@@ -52,6 +52,7 @@ BackupNoneLeft:
   description: >-
     No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
     or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
+    Check the mount, and make a full backup now.
 BackupPlaceUnreadable:
   dashboard: sentinel-component-health
   description: It is unknown which backups exist there. They may be intact.
@@ -75,12 +76,12 @@ BackupWalGap:
   dashboard: sentinel-ha-overview
   description: >-
     Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts as a
-    gap. The exporter's status page shows what is missing.
+    gap. The exporter's status page shows what is missing. Copy that into the archive, or make a new base backup.
 BackupWalOld:
   dashboard: sentinel-ha-overview
   description: >-
     Whatever was written since then would be lost with the server. The archive command fails or hangs, or
-    archive_timeout is not set.
+    archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.
 
 # ---- alerts/global/sentinel.yml
 SiteMetricsStale:
@@ -236,6 +237,7 @@ PostgresArchiverFailing:
   description: >-
     Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that point, and pg_wal
     grows until the disk is full, which stops the leader.
+    Fix the error in PostgreSQL's log, and delete nothing in pg_wal.
 PostgresClientsBlocked:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -270,7 +272,7 @@ PostgresDcsWithoutQuorum:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader steps
-    down after about ttl seconds. No member can be promoted until etcd is back.
+    down after about ttl seconds. No member can be promoted until etcd is back. Start the etcd members that have stopped.
 PostgresDetailsHidden:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -336,6 +338,7 @@ PostgresNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
     The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
+    Check the exporter's password, pg_hba.conf and the network.
 PostgresOldTransaction:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -384,7 +387,7 @@ PostgresSessionsRefused:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients after
-    a failover to it.
+    a failover to it. Read the error in its log.
 PostgresSiteNotMonitored:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -425,6 +428,7 @@ PostgresTimelineWentBack:
   description: >-
     A frozen leader came back and took its lock from the member that had been promoted meanwhile. Everything written in
     between was discarded, and Patroni's history does not show it. The member that led in between may still hold it.
+    Pause Patroni, and copy that member's data.
 PostgresWeakened:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -453,6 +457,7 @@ RedisAofWriteFailing:
   description: >-
     The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
     disk is full. A replica would lose in a restart what it has received since.
+    Free space in the folder that CONFIG GET dir names.
 RedisBacklogTooSmall:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -463,7 +468,7 @@ RedisCanaryFailing:
   description: >-
     The exporter's canary writes as a client does, and fails, although the node reports that it is a writable master.
     Clients have the same problem: writes are refused, the address that the Sentinels announce cannot be reached, or the
-    master hangs for moments.
+    master hangs for moments. Try a write from an application's host.
 RedisClientsNearLimit:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -513,6 +518,7 @@ RedisFailoverNotPossible:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
     If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports.
+    Fix that before any work on the master.
 RedisGhostSentinel:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -534,12 +540,13 @@ RedisNoExporter:
 RedisNoMaster:
   dashboard: sentinel-failover?var-scope={scope}
   description: Clients have been unable to write for longer than a failover may take.
+    Check the master's process and machine. Without persistence, fail over instead of restarting it.
 RedisNoSentinelAnswers:
   dashboard: sentinel-ha-overview
   description: >-
     The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
     and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network are
-    wrong.
+    wrong. Try a Sentinel from the exporter's host.
 RedisNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
@@ -554,6 +561,7 @@ RedisPersistenceOff:
   description: >-
     The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or has
     saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
+    Switch persistence on, or tell the exporter that this is a cache.
 RedisRdbFailing:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -587,6 +595,7 @@ RedisReplicationLoop:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     What clients write to the master does not reach these replicas. If one of them is promoted, those writes are lost.
+    Point them at the master with REPLICAOF.
 RedisRtoMissed:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -608,6 +617,7 @@ RedisSentinelsDisagree:
     In a failover they disagree for a second or two; this has lasted longer. Clients write to the master that their
     Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each other, or were
     configured separately. If one only names a loopback address, its clients fail instead.
+    Restore the connections between the Sentinels.
 RedisSplitBrain:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -630,7 +640,7 @@ RedisWritesRefused:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it than
-    min-replicas-to-write requires.
+    min-replicas-to-write requires. Free memory, or restore the replicas.
 
 # ---- alerts/site-probe.yml
 SiteAddressDown:
@@ -652,6 +662,7 @@ SiteCertificateExpiring:
 SiteCheckDown:
   dashboard: sentinel-component-health
   description: A check that is marked to page fails for every exporter that can judge it.
+    Try the target from another network, and look at its last change.
 SiteCheckFailsOften:
   dashboard: sentinel-component-health
   description: >-
@@ -666,7 +677,7 @@ SiteClientsNotServed:
   dashboard: sentinel-failover
   description: >-
     Clients of other resolvers are served. This resolver returns another address for the public name, or none, so its
-    clients cannot reach the service.
+    clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.
 SiteDependencyDown:
   dashboard: sentinel-component-health
   description: A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
@@ -675,6 +686,7 @@ SiteDown:
   description: >-
     Users were sent to this site when it stopped serving the public name. If another site is up, the DNS provider should
     fail over, and users follow as their caches expire. The alert lasts until this site is up again.
+    Check that DNS moves the users, and then repair the site.
 SiteExporterDown:
   dashboard: sentinel-ha-overview
   description: Another exporter still monitors the service, but only from its own location.
@@ -750,6 +762,7 @@ SiteStandbyNotReady:
   description: >-
     The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are unaffected.
     But if the active site failed now, they would be sent to a site that is down, or the provider would not fail over.
+    Repair it before any work on the active site.
 SiteUnreachable:
   dashboard: sentinel-ha-overview
   description: >-

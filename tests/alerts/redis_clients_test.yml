@@ -35,6 +35,7 @@ tests:
               summary: "a: clients have been unable to reach the master for 45s"
               description: >-
                 The master is not down, but new connections fail at the address that clients use; proxy:6379: it leads astray.
+                Repair that route, or point the clients at the master.
       - {eval_time: 300s, alertname: RedisWriteRouteDown}
 
   - name: "RedisNoMaster: says that it is new clients that fail"
@@ -51,7 +52,8 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 1m 0s"
-              description: "n1: it is full. Clients have been unable to write for longer than a failover may take."
+              description: "n1: it is full. Clients have been unable to write for longer than a failover may take.
+                Check the master's process and machine. Without persistence, fail over instead of restarting it."
 
   - name: "RedisFailoverNotPossible: names a replica with another password"
     interval: 15s
@@ -68,6 +70,7 @@ tests:
               summary: "a: the Sentinels cannot fail over now: no_eligible_replica"
               description: >-
                 If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports; n2: it is locked.
+                Fix that before any work on the master.
 
   - name: "RedisNoMaster: a master that the Sentinels have forgotten fails new clients"
     interval: 15s
@@ -83,7 +86,8 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 30s"
-              description: "n1: it is forgotten. Clients have been unable to write for longer than a failover may take."
+              description: "n1: it is forgotten. Clients have been unable to write for longer than a failover may take.
+                Check the master's process and machine. Without persistence, fail over instead of restarting it."
 
   - name: "RedisNobodyLooking: a has an unknown route, b unchecked new clients, d too many masters;
       c is checked by another observer"

@@ -70,6 +70,7 @@ tests:
               summary: "a: no writable master for 1m 0s"
               description: >-
                 n2: it could not save. No failover: they are in TILT. Clients have been unable to write for longer than a failover may take.
+                Check the master's process and machine. Without persistence, fail over instead of restarting it.
 
   - name: "RedisNoMaster: the boundary itself is quiet; a failed scrape changes nothing (b), nor does
       what an observer said before it died (c)"
