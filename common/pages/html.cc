@@ -58,9 +58,11 @@ constexpr char kStyle[] =
     ".map h3+.loss{margin-bottom:.4rem}\n"
     ".map article{padding:.4rem .7rem;border:1px solid var(--dim);border-radius:.3rem}\n"
     ".map .hit{border:3px dashed var(--bad)}\n"
-    ".map p{display:grid;grid-template-columns:1rem 4fr 4fr 3fr;gap:.4rem;overflow-wrap:anywhere}\n"
+    ".map p{display:grid;grid-template-columns:1rem 5fr 4fr 3fr;gap:.4rem;overflow-wrap:anywhere}\n"
     ".map .affected{margin:0 -.3rem;padding:.1rem .3rem;background:var(--bad);color:var(--bg);font-weight:600}\n"
     ".loss small{display:inline}\n"
+    // On a phone, a row still fits on one line, and the affected machines come first.
+    "@media(max-width:32rem){.map p{font-size:.85rem}.map .hit,.map>:has(.hit){order:-1}}\n"
     ".map article .loss{margin-top:.3rem;padding-top:.3rem;border-top:1px solid var(--line)}\n"
     ".boxes>details{grid-column:1/-1}\n"
     ".boxes>details article{margin-top:.6rem}\n"

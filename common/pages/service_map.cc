@@ -27,6 +27,7 @@ struct SiteColumn {
 };
 
 std::string ServiceLabel(const Forecast& forecast) {
+  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
   const std::string scope = ScopeInWords(forecast.service, forecast.scope);
   return scope == forecast.scope ? forecast.service + " " + scope : scope;
 }
@@ -53,7 +54,7 @@ bool IsAffected(const MappedForecast& server) {
   return server.forecast->healthy.IsNo() || (server.service_is_down && !server.forecast->active_part.empty());
 }
 
-// "etcd 10.0.0.1:2379" becomes "etcd 10.0.0.1". The table of forecasts has the whole name.
+// "10.0.0.1:2379" becomes "10.0.0.1". The table of forecasts has the whole name.
 std::string WithoutPort(const std::string& name) {
   const std::size_t colon = name.find_last_not_of("0123456789");
   const bool ends_like_port = colon != name.npos && name.at(colon) == ':';
@@ -61,15 +62,25 @@ std::string WithoutPort(const std::string& name) {
   return ends_like_port && !is_bare_ipv6 ? name.substr(0, colon) : name;
 }
 
+// A server without a role is named after its kind, as "etcd 10.0.0.1" is. The kind then serves as its role.
+std::pair<std::string, std::string> NameAndRole(const Forecast& server) {
+  if (!server.role.empty()) return {server.gone, server.role};
+  if (!server.active_part.empty()) return {server.gone, "active"};
+  const std::size_t blank = server.gone.find(' ');
+  if (blank == std::string::npos) return {server.gone, ""};
+  const std::string kind = server.gone.substr(0, blank);
+  return {server.gone.substr(blank + 1), kind == "place" ? "location" : kind};
+}
+
 // A row of mark, service, server and role. The mark and the words carry the state, so that it needs no colour.
 HtmlItem ServerLine(const MappedForecast& mapped) {
   const Forecast& server = *mapped.forecast;
   const bool affected = IsAffected(mapped);
   const char* mark = affected ? "&#x2715;" : server.healthy.IsYes() ? "&#x2713;" : "&ndash;";
-  std::string role = server.role.empty() && !server.active_part.empty() ? "active" : server.role;
+  auto [name, role] = NameAndRole(server);
   if (affected && !role.empty()) role += ", ";
   if (affected) role += server.healthy.IsNo() ? "not healthy" : "service down";
-  const std::string name = PartInWords(affected ? server.gone : WithoutPort(server.gone));
+  if (!affected) name = WithoutPort(name);
   return {std::string(affected ? "<p class=affected>" : "<p>") + "<span aria-hidden=true>" + mark + "</span>" +
               Tag("span", ServiceLabel(server)) + " " + Tag("span", name) + " " +
               Tag(server.active_part.empty() ? "span" : "b", role) + "</p>\n",

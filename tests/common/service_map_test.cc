@@ -120,6 +120,14 @@ TEST(ServiceMap, ShowsOnlyThePortOfAnAffectedServer) {
   EXPECT_THAT(BoxOf(page, "db3"), HasSubstr(">10.1.0.3:6379<"));
 }
 
+TEST(ServiceMap, ShowsTheKindOfAServerAsItsRole) {
+  World world;
+  Forecast& sentinel = world.redis.reports.front().forecasts.at(4);
+  sentinel.gone = "Sentinel 10.1.0.3:26379";
+  sentinel.role = "";
+  EXPECT_THAT(BoxOf(world.Page("kinds"), "db3"), HasSubstr("<span>10.1.0.3</span> <span>Sentinel</span>"));
+}
+
 TEST(ServiceMap, ShowsAFailedServerAmongAHundredAndCollapsesTheRest) {
   World world(100);
   world.redis.reports.at(77).forecasts.at(4).healthy = false;
