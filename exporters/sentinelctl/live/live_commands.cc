@@ -69,7 +69,6 @@ struct WhatIfAnswer {
   Result result = Result::kYes;
   std::vector<std::string> gaps = {};
   std::vector<std::pair<std::string, std::vector<ReportedForecast>>> by_name = {};  // The name is empty for all.
-  std::vector<std::string> assumed_elsewhere = {};
 };
 
 // For the list of all failures.
@@ -118,8 +117,6 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
       if (command.Has("planned")) std::ranges::for_each(selection.forecasts, RequireNoActiveRole);
       answer.result = Worse(answer.result, ResultOf(selection));
       if (!selection.gap.empty()) answer.gaps.push_back(selection.gap);
-      for (const std::string& other : selection.assumed_elsewhere)
-        if (std::ranges::count(answer.assumed_elsewhere, other) == 0) answer.assumed_elsewhere.push_back(other);
       answer.by_name.emplace_back(name, std::move(selection.forecasts));
     }
     if (resolving.Over()) answer.gaps.push_back("name resolution timed out, so some forecasts may not have matched");
@@ -200,7 +197,7 @@ std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedFor
   const bool has_names = !answer.by_name.empty() && !answer.by_name.front().first.empty();
   std::string text;
   if (explain) {
-    text = Checklists(all, columns) + AssumptionsText({}, answer.assumed_elsewhere, columns);
+    text = Checklists(all, columns);
   } else if (!has_names) {
     text = FailureList(all, columns);
   } else {
@@ -208,7 +205,7 @@ std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedFor
       if (answer.by_name.size() > 1 && !forecasts.empty()) text += "If " + name + " fails:\n";
       text += ImpactList(forecasts, DecidingForecast(answer.result, all), columns);
     }
-    if (answer.result == Result::kYes) text += AssumptionsText(all, answer.assumed_elsewhere, columns);
+    if (answer.result == Result::kYes) text += AssumptionsText(all, columns);
   }
   if (!text.empty()) text += "\n";
   // Scripts read the last line.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -39,9 +40,23 @@ std::set<std::string> SitesApartFrom(const std::string& site, const Snapshot& sn
   return others;
 }
 
-// A backup folder has no host. Prometheus stores neither the host nor the site of any part.
+// A backup folder has no host. Prometheus stores the host of no part, so its buckets look like folders.
 bool IsFolder(const ReportedForecast& forecast) {
   return forecast.service == "backup" && forecast.by == "part" && forecast.machine.empty();
+}
+
+// Whether valid backups remain without `folder` and without those of the `suspects` that may share its machine.
+bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspects, const ServiceForecasts& backup) {
+  bool is_alone = true;
+  for (const ReportedForecast* other : suspects) {
+    if (other->gone == folder.gone) continue;
+    if (folder.site.empty() || other->site.empty()) return false;
+    if (other->site == folder.site) is_alone = false;
+  }
+  if (is_alone) return folder.after == After::kWorks;
+  return std::ranges::any_of(backup, [&](auto* loss) {
+    return loss->by == "site" && loss->gone == folder.site && loss->after == After::kWorks;
+  });
 }
 
 bool DeclaresMachines(const Snapshot& snapshot) {
@@ -103,10 +118,9 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
         std::ranges::any_of(view, [&](auto* one) { return one->by == "site" && AsciiLower(one->gone) == failed; });
     for (const ReportedForecast* server : view) {
       if (other_sites.contains(AsciiLower(server->site))) continue;
-      const bool from_exporter = !server->preconditions.empty();
-      if (IsFolder(*server) && (!has_forecast || (from_exporter && server->site.empty())))
+      if (IsFolder(*server) && (!has_forecast || server->site.empty()))
         return "the " + PartInWords(server->gone) + " of " + server->scope + " may be at " + site +
-               (from_exporter ? "; set its target_site to a site that the other exporters know" : "; use --exporter");
+               "; set its target_site to a site that the other exporters know";
       if (server->by == "machine" && !has_forecast)
         return ServiceText(*server) + " may run at " + site + "; give the machine of " + server->gone +
                " its site under the exporter's key machines";
@@ -128,11 +142,31 @@ std::string LeftOutGap(const Snapshot& snapshot, const std::vector<ReportedForec
   return "";
 }
 
-std::vector<std::string> AssumedElsewhere(const Snapshot& snapshot) {
-  std::set<std::string> names;
-  for (const ReportedForecast& forecast : snapshot.forecasts)
-    if (IsFolder(forecast) && forecast.after != After::kWorks) names.insert(PartInWords(forecast.gone));
-  return {names.begin(), names.end()};
+std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected) {
+  const std::vector<ServiceForecasts> views = ForecastsByService(snapshot);
+  std::set<std::string> hosts;
+  std::set<std::string> sites;
+  for (const ReportedForecast& forecast : selected) {
+    hosts.insert(HostOf(forecast));
+    if (!forecast.site.empty()) sites.insert(AsciiLower(forecast.site));
+  }
+  std::set<std::string> other_sites;
+  for (const std::string& site : sites) other_sites.merge(SitesApartFrom(site, snapshot, views));
+  for (const std::string& site : sites) other_sites.erase(site);
+  const auto may_be_there = [&](const ReportedForecast* location) {
+    if (IsFolder(*location)) return !other_sites.contains(AsciiLower(location->site));
+    return location->by == "part" && hosts.contains(HostOf(*location));
+  };
+  for (const ServiceForecasts& view : views) {
+    ServiceForecasts suspects;
+    std::ranges::copy_if(view, std::back_inserter(suspects), may_be_there);
+    for (const ReportedForecast* location : suspects)
+      if (IsFolder(*location) && !IsDispensable(*location, suspects, view))
+        return "the " + PartInWords(location->gone) + " of " + location->scope +
+               " may be on that machine, and no valid backup is known to be elsewhere; keep a copy at another site, "
+               "and give each location its target_site";
+  }
+  return "";
 }
 
 }  // namespace sentinelctl

@@ -20,8 +20,7 @@ std::string MachineGap(const Snapshot& snapshot);
 std::string SiteGap(const Snapshot& snapshot, const std::string& site);
 // The same for the `selected` forecasts of one machine if no machines are declared, so that each service needs one.
 std::string LeftOutGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected);
-
-// Names the folders that hold the only valid backups. A folder has no host, so an answer about a machine leaves it out.
-std::vector<std::string> AssumedElsewhere(const Snapshot& snapshot);
+// Returns why the only valid backups may be in a folder on the machine of the `selected` forecasts, or "".
+std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForecast>& selected);
 
 }  // namespace sentinelctl

@@ -17,7 +17,7 @@ namespace {
 // A range vector has the times of the samples. An instant vector would repeat them for five minutes.
 constexpr char kRecentSamples[] =
     R"({__name__=~"ha_without.*|ha_r[tp]o_objective_seconds|ha_look_interval_seconds|ha_service_up)"
-    R"(|ha_machine_has_server|ha_unmatched_info"}[%ds])";
+    R"(|ha_machine_has_server|ha_unmatched_info|backup_place_state"}[%ds])";
 constexpr char kEarlierForecasts[] = "last_over_time(ha_without[1d])";
 // An exporter is recognized by its earlier series. One that has none can only be recognized by a default name or port.
 constexpr char kExportersDown[] =
@@ -29,6 +29,21 @@ constexpr char kExportersDown[] =
 using ScrapeKey = std::vector<std::string>;
 using LastScrape = std::map<ScrapeKey, const Series*>;
 
+// Prometheus renames a label of the exporter if the target has one of the same name.
+std::string OwnLabel(const Series& series, const std::string& name) {
+  return series.Label(series.labels.contains("exported_" + name) ? "exported_" + name : name);
+}
+
+// The labels that all series of one scrape share.
+Labels TargetOf(const Series& series) {
+  Labels labels = TargetLabels(series);
+  for (const std::string own : {"machine", "target_site", "kind", "name", "backup", "place", "state"}) {
+    labels.erase(own);
+    labels.erase("exported_" + own);
+  }
+  return labels;
+}
+
 ScrapeKey ServiceKey(const std::string& metric, const Series& series) {
   return {metric, series.Label("service"), series.Label("scope"), "", ""};
 }
@@ -39,8 +54,9 @@ ScrapeKey FailureKey(const std::string& metric, const Series& series) {
 
 ScrapeKey KeyOf(const Series& series) {
   const std::string metric = series.Label("__name__");
-  if (metric == "ha_machine_has_server") return {metric, series.Label("machine")};
-  if (metric == "ha_unmatched_info") return {metric, series.Label("kind"), series.Label("name")};
+  if (metric == "ha_machine_has_server") return {metric, OwnLabel(series, "machine")};
+  if (metric == "ha_unmatched_info") return {metric, OwnLabel(series, "kind"), OwnLabel(series, "name")};
+  if (metric == "backup_place_state") return {metric, OwnLabel(series, "backup"), "place " + OwnLabel(series, "place")};
   return FailureKey(metric, series);
 }
 
@@ -48,12 +64,12 @@ ScrapeKey KeyOf(const Series& series) {
 std::map<Labels, LastScrape> LastScrapes(const std::vector<Series>& recent) {
   std::map<Labels, double> times;
   for (const Series& series : recent) {
-    double& time = times[TargetLabels(series)];
+    double& time = times[TargetOf(series)];
     time = std::max(time, series.last_time());
   }
   std::map<Labels, LastScrape> scrapes;
   for (const Series& series : recent)
-    if (const Labels target = TargetLabels(series); series.last_time() == times[target])
+    if (const Labels target = TargetOf(series); series.last_time() == times[target])
       scrapes[target][KeyOf(series)] = &series;
   return scrapes;
 }
@@ -104,7 +120,7 @@ bool IsSuperseded(const Series& old, const std::map<Labels, LastScrape>& scrapes
     labels.erase("pod");
     return labels;
   };
-  const Labels target = TargetLabels(old);
+  const Labels target = TargetOf(old);
   return scrapes.contains(target) || std::any_of(scrapes.begin(), scrapes.end(), [&](auto& scrape) {
            const auto same = scrape.second.find(FailureKey("ha_without", old));
            if (same == scrape.second.end() || EnvironmentOf(*same->second, kept) != EnvironmentOf(old, kept))
@@ -127,11 +143,12 @@ void AddUndiscovered(const LastScrape& scrape, std::set<std::string>& gaps) {
 void AddMatching(const LastScrape& scrape, Snapshot& snapshot) {
   MachineList& machines = snapshot.machine_lists.emplace_back();
   for (auto& [key, series] : scrape) {
-    if (key[0] == "ha_machine_has_server") machines.push_back({series->Label("machine"), series->Label("target_site")});
+    if (key[0] == "ha_machine_has_server")
+      machines.push_back({OwnLabel(*series, "machine"), OwnLabel(*series, "target_site")});
     if (key[0] == "ha_unmatched_info")
-      snapshot.unmatched.push_back({series->Label("kind"), series->Label("name"),
+      snapshot.unmatched.push_back({OwnLabel(*series, "kind"), OwnLabel(*series, "name"),
                                     "The configuration of " + series->Label("instance") + " does not match " +
-                                        series->Label("name") + ". Its status page has the remedy."});
+                                        OwnLabel(*series, "name") + ". Its status page has the remedy."});
   }
 }
 
@@ -157,6 +174,9 @@ Snapshot ReadPrometheus(const Prometheus& prometheus, const LabelNames& kept, Du
       if (key[0] != "ha_without") continue;
       ReportedForecast forecast = FailureOf(*series, named);
       ReadOutcome(*series, scrape, forecast);
+      if (const auto location = scrape.find({"backup_place_state", forecast.scope, forecast.gone});
+          location != scrape.end())
+        forecast.site = OwnLabel(*location->second, "target_site");
       AddOnce(std::move(forecast), added, snapshot);
     }
   }

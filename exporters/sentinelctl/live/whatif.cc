@@ -147,10 +147,11 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
   if (selection.gap.empty() && means_machine && (named != nullptr || !wholes.empty()))
     selection.gap = MachineGap(snapshot);
   if (selection.gap.empty() && selection.forecasts.empty())
-    selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name;
+    selection.gap = (named != nullptr ? "no exporter has a server on " : "no exporter knows ") + name +
+                    "; whatif without a name lists the known ones";
   if (!means_machine || means_site) return selection;
   if (selection.gap.empty()) selection.gap = LeftOutGap(snapshot, selection.forecasts);
-  selection.assumed_elsewhere = AssumedElsewhere(snapshot);
+  if (selection.gap.empty()) selection.gap = FolderGap(snapshot, selection.forecasts);
   return selection;
 }
 

@@ -17,8 +17,7 @@ using Resolver = std::function<std::set<std::string>(const std::string& host)>;
 // The forecasts that apply to one name.
 struct Selection {
   std::vector<ReportedForecast> forecasts;
-  std::string gap = {};                             // Why they do not cover the failure, if they do not.
-  std::vector<std::string> assumed_elsewhere = {};  // What is not known to be on another machine.
+  std::string gap = {};  // Why they do not cover the failure, if they do not.
 };
 
 // Selects the forecasts for a site, a part, or a machine by any of its names. A part's name that could also be a host
@@ -57,8 +56,7 @@ const ReportedForecast* DecidingForecast(Result result, const std::vector<Report
 std::string ImpactList(const std::vector<ReportedForecast>& forecasts, const ReportedForecast* deciding,
                        std::size_t columns);
 // Lists the first few assumptions that are particular to this set-up, and counts the rest.
-std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts,
-                            const std::vector<std::string>& assumed_elsewhere, std::size_t columns);
+std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
 // All failures, worst first. Those without impact share one line.
 std::string FailureList(const std::vector<ReportedForecast>& forecasts, std::size_t columns);
 // Each forecast with its preconditions, assumptions and successors.

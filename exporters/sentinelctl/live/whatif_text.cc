@@ -190,11 +190,9 @@ std::string ImpactList(const std::vector<ReportedForecast>& forecasts, const Rep
   return Join(lines, "");
 }
 
-std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts,
-                            const std::vector<std::string>& assumed_elsewhere, std::size_t columns) {
+std::string AssumptionsText(const std::vector<ReportedForecast>& forecasts, std::size_t columns) {
   std::vector<std::string> shown;
-  if (!assumed_elsewhere.empty()) shown.push_back("No part of " + Joined(assumed_elsewhere) + " is on this machine.");
-  std::set<std::string> all(shown.begin(), shown.end());
+  std::set<std::string> all;
   for (auto* forecast : WorstFirst(forecasts))
     for (const std::string& sentence : forecast->assumptions) {
       const bool is_general = std::ranges::count(forecast->general_assumptions, sentence) > 0;

@@ -58,6 +58,41 @@ TEST(Placement, AServiceWithoutAForecastForTheSiteMustBeKnownToBeElsewhere) {
   EXPECT_EQ(Ask(PostgresOnTwoSites({Harmless("backup", "part", "place disk", "home")}), "cloud").gap, "");
 }
 
+TEST(Placement, AFolderWithTheOnlyBackupsMayBeOnAnyMachineOfItsSite) {
+  Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "part", "place disk")});
+  snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
+  snapshot.forecasts.back().after = After::kByHand;
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kUnknown);
+  snapshot.forecasts.back().site = "home";
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
+  EXPECT_THAT(Ask(snapshot, "host1").gap, HasSubstr("backup location disk of main may be on that machine"));
+}
+
+TEST(Placement, TwoFoldersMayShareAMachineUnlessTheirSitesDiffer) {
+  const auto answer = [](const std::string& site_of_copy, After without_home) {
+    Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "part", "place disk", "home"),
+                                            Harmless("backup", "part", "place copy", site_of_copy),
+                                            Harmless("backup", "site", "home")});
+    snapshot.forecasts.back().after = without_home;
+    return ResultOf(Ask(snapshot, "host1"));
+  };
+  EXPECT_EQ(answer("", After::kWorks), Result::kUnknown);
+  EXPECT_EQ(answer("home", After::kByHand), Result::kUnknown);
+  EXPECT_EQ(answer("home", After::kWorks), Result::kYes);  // A third location is at another site.
+  EXPECT_EQ(answer("cloud", After::kWorks), Result::kYes);
+}
+
+TEST(Placement, AFolderMayShareTheMachineOfABucket) {
+  Snapshot snapshot =
+      PostgresOnTwoSites({Harmless("backup", "machine", "host1"), Harmless("backup", "part", "place disk"),
+                          Harmless("backup", "part", "place bucket")});
+  snapshot.forecasts.back().machine = "host1";
+  snapshot.machine_lists = {{{"host1"}, {"host2"}}};
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host1")), Result::kUnknown);
+  EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
+}
+
 TEST(Placement, UnmatchedSitesPreventAYes) {
   Snapshot snapshot = PostgresOnTwoSites({});
   snapshot.unmatched = {{Unmatched::kServerWithoutSite, "10.0.0.3", "No site."}};

@@ -44,7 +44,8 @@ TEST(WhatIf, MatchesAMachineByAnyOfItsNames) {
     EXPECT_THAT(Names(Select(forecasts, name)), ElementsAre("machine 10.0.0.1", "machine pg1.example.org")) << name;
   EXPECT_THAT(Names(Select(forecasts, "watch1")), ElementsAre("machine localhost"));
   EXPECT_THAT(Names(Select(forecasts, "pg")), IsEmpty());
-  EXPECT_EQ(Select(forecasts, "pg1.other.org").gap, "no exporter knows pg1.other.org");
+  EXPECT_EQ(Select(forecasts, "pg1.other.org").gap,
+            "no exporter knows pg1.other.org; whatif without a name lists the known ones");
 }
 
 TEST(WhatIf, UsesTheAddressesThatOnlyTheExporterCanResolve) {
@@ -178,11 +179,8 @@ TEST(WhatIf, StatesParticularAssumptionsOnceAndCountsTheRest) {
     forecast.assumptions = {"The links work.", "No route is needed."};
     forecast.general_assumptions = {"The links work."};
   }
-  forecasts.push_back(Make("part", "place disk", "by_hand", "backup"));
-  const Selection selection = Select(forecasts, "db1");
-  EXPECT_EQ(AssumptionsText(selection.forecasts, selection.assumed_elsewhere, 80),
+  EXPECT_EQ(AssumptionsText(forecasts, 80),
             "Assumed, and not checked (--explain lists 1 more):\n"
-            "- No part of backup location disk is on this machine.\n"
             "- No route is needed.\n");
 }
 
