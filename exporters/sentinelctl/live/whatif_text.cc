@@ -9,6 +9,7 @@
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/live/placement.h"
+#include "exporters/sentinelctl/live/remedy.h"
 #include "exporters/sentinelctl/live/whatif.h"
 
 namespace sentinelctl {
@@ -139,7 +140,7 @@ std::string ForecastDetails(const ReportedForecast& forecast) {
       sentences.push_back("Data loss: up to " + InWords(*forecast.lost_seconds) + " of writes.");
     // Prometheus does not store the preconditions.
     if (forecast.within_objectives == false) sentences.push_back("This exceeds the RTO or RPO.");
-    sentences.push_back(forecast.remedy);
+    sentences.push_back(RemedyOf(forecast));
   }
   std::erase(sentences, "");
   return Join(sentences, " ");

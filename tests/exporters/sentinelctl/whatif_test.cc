@@ -173,6 +173,14 @@ TEST(WhatIf, ARefusalGivesTheDecidingPreconditionOnce) {
             "replica lags.");
 }
 
+TEST(WhatIf, AFailedPreconditionThatDecidesHasARemedy) {
+  ReportedForecast last = Make("machine", "dns3", "down", "dns");
+  last.preconditions = {{"route_serves", false, "It matters less."}, {"pihole_remains", false, last.why}};
+  EXPECT_EQ(ForecastDetails(last), "Why. Restore or add another Pi-hole first.");
+  last.preconditions.back().name = "of_a_newer_exporter";
+  EXPECT_EQ(ForecastDetails(last), "Why.");
+}
+
 TEST(WhatIf, StatesParticularAssumptionsOnceAndCountsTheRest) {
   std::vector<ReportedForecast> forecasts = {Failover("machine", "db1"), Failover("machine", "db1", "redis")};
   for (ReportedForecast& forecast : forecasts) {
