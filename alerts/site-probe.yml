@@ -498,7 +498,7 @@ groups:
             $labels.team | query }}The site still passes the DNS provider's check, so the provider will not fail over. Fail
             over manually. {{ end }}Users were sent to this site when it stopped serving the public name. If another site is
             up, the DNS provider should fail over, and users follow as their caches expire. The alert lasts until this site
-            is up again. Check that DNS moves the users, and then repair the site.
+            is up again. Check that DNS moves the users, and that the database accepts writes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDown.md{{ end }}
           dashboard_url: >-

@@ -181,7 +181,7 @@ RULES: list[Rule] = [
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master
             that their Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each
             other, or were configured separately. If one only names a loopback address, its clients fail instead.
-            Restore the connections between the Sentinels.""",
+            Compare SENTINEL MASTER on each. If both masters accept writes, follow RedisSplitBrain first.""",
         dashboard=FAILOVER, of="master_name"),
 
     define(
@@ -550,7 +550,7 @@ RULES: list[Rule] = [
         description="""
             The exporter's configuration says that the data must survive a restart. This node writes no append-only
             file, or has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
-            Switch persistence on, or tell the exporter that this is a cache.""",
+            Switch it on with CONFIG SET, without a restart, or tell the exporter that this is a cache.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(

@@ -274,7 +274,7 @@ RULES: list[Rule] = [
             $labels.target_site | query }}The site still passes the DNS provider's check, so the provider will not fail
             over. Fail over manually. {{ end }}Users were sent to this site when it stopped serving the public name.
             If another site is up, the DNS provider should fail over, and users follow as their caches expire. The alert
-            lasts until this site is up again. Check that DNS moves the users, and then repair the site.""",
+            lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.""",
         dashboard=OVERVIEW),
 
     alert(

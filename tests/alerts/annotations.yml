@@ -561,7 +561,7 @@ RedisPersistenceOff:
   description: >-
     The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or has
     saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
-    Switch persistence on, or tell the exporter that this is a cache.
+    Switch it on with CONFIG SET, without a restart, or tell the exporter that this is a cache.
 RedisRdbFailing:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -617,7 +617,7 @@ RedisSentinelsDisagree:
     In a failover they disagree for a second or two; this has lasted longer. Clients write to the master that their
     Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each other, or were
     configured separately. If one only names a loopback address, its clients fail instead.
-    Restore the connections between the Sentinels.
+    Compare SENTINEL MASTER on each. If both masters accept writes, follow RedisSplitBrain first.
 RedisSplitBrain:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -686,7 +686,7 @@ SiteDown:
   description: >-
     Users were sent to this site when it stopped serving the public name. If another site is up, the DNS provider should
     fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-    Check that DNS moves the users, and then repair the site.
+    Check that DNS moves the users, and that the database accepts writes.
 SiteExporterDown:
   dashboard: sentinel-ha-overview
   description: Another exporter still monitors the service, but only from its own location.

@@ -230,7 +230,7 @@ tests:
                 The site still passes the DNS provider's check, so the provider will not fail over. Fail over manually.
                 Users were sent to this site when it stopped serving the public name. If another site is up, the DNS provider
                 should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
-                Check that DNS moves the users, and then repair the site.
+                Check that DNS moves the users, and that the database accepts writes.
       - eval_time: 9m
         alertname: SiteDown
         exp_alerts:

@@ -9,8 +9,8 @@ namespace {
 
 // The evidence of quick_reboot has its own remedy.
 const std::map<std::string_view, const char*> kRemedies = {
-    {"automatic_failover", "Switch over first."},
-    {"candidate", "Make a successor ready, or switch over first."},
+    {"automatic_failover", "Switch over to a replica first, or plan for the downtime."},
+    {"candidate", "Make a successor ready first."},
     {"candidate_address", "Correct that server's entry in HAProxy."},
     {"candidate_path", "Correct HAProxy's health check."},
     {"clients_served", "Restore the service first: sentinelctl status has the cause."},
@@ -25,7 +25,7 @@ const std::map<std::string_view, const char*> kRemedies = {
     {"provider_accepts", "Make that check pass first."},
     {"read_route", "Give the clients a working route elsewhere."},
     {"route_serves", "Repair that address first."},
-    {"sentinel_quorum", "To avoid that, restore or add Sentinels elsewhere."},
+    {"sentinel_quorum", "To avoid that, fix the cause, and keep a majority of Sentinels elsewhere."},
     {"service_up", "Restore the service first: sentinelctl status has the cause."},
     {"standby_serves", "Restore the other site first."},
     {"store_quorum", "Restore or add members of the store elsewhere."},
