@@ -42,8 +42,9 @@ ReportCell DataLossCell(const Forecast& forecast) {
 
 std::string ChecklistHtml(const Forecast& forecast) {
   const std::vector<std::string> columns = {"Precondition", "State", "Evidence", "Age"};
-  const std::string failure = forecast.by == "part" ? forecast.gone : std::string(forecast.by) + " " + forecast.gone;
-  std::string html = "<section>" + Tag("h2", forecast.service + " " + forecast.scope + ": if " + failure + " fails") +
+  const std::string failure =
+      forecast.by == "part" ? PartInWords(forecast.gone) : std::string(forecast.by) + " " + forecast.gone;
+  std::string html = "<section>" + Tag("h2", ServiceLabel(forecast) + ": if " + failure + " fails") +
                      Tag("p", forecast.why) + TableBegin(columns);
   for (const Precondition& entry : forecast.preconditions)
     html += CellsHtml({{entry.name},
@@ -71,7 +72,7 @@ std::string ForecastsHtml(const Report& report, const Now& now) {
     const char* extent = forecast->by == "machine" ? "the whole machine"
                          : forecast->by == "site"  ? "the whole site"
                                                    : "";
-    html += CellsHtml({{forecast->gone, false, extent},
+    html += CellsHtml({{PartInWords(forecast->gone), false, extent},
                        {forecast->why, false, forecast->remedy},
                        DowntimeCell(*forecast, now),
                        DataLossCell(*forecast)},

@@ -10,6 +10,7 @@
 #include "common/system/internal_error.h"
 #include "common/text/strings.h"
 #include "common/utf8.h"
+#include "common/verdict/words.h"
 
 namespace {
 
@@ -159,3 +160,9 @@ std::string LivePageHead(const ReportCard& headline, bool paused) {
 }
 
 std::string PauseLink(bool paused) { return paused ? "<a href=\"?\">Resume</a>" : "<a href=\"?pause\">Pause</a>"; }
+
+std::string ServiceLabel(const Forecast& forecast) {
+  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
+  const std::string scope = ScopeInWords(forecast.service, forecast.scope);
+  return scope == forecast.scope ? forecast.service + " " + scope : scope;
+}

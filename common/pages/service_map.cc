@@ -26,12 +26,6 @@ struct SiteColumn {
   MappedList losses;
 };
 
-std::string ServiceLabel(const Forecast& forecast) {
-  if (forecast.service == "site" && forecast.scope == "all") return "the public name";
-  const std::string scope = ScopeInWords(forecast.service, forecast.scope);
-  return scope == forecast.scope ? forecast.service + " " + scope : scope;
-}
-
 // Shows the first `shown` items, and collapses the rest.
 std::string CollapsedAfter(const std::vector<HtmlItem>& items, std::size_t shown, const std::string& id,
                            const std::string& what) {

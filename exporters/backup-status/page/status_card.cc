@@ -193,7 +193,7 @@ std::optional<Problem> WalProblem(const BackupSnapshot& backup, const Now& now) 
 std::optional<Problem> SourceProblem(const BackupSnapshot& backup, const Now& now) {
   std::vector<std::pair<std::string, const std::optional<SourceHealth>*>> sources;
   for (std::size_t i = 0; i < backup.places.size(); ++i)
-    sources.emplace_back("place " + backup.options.places.at(i).name, &backup.places.at(i).health);
+    sources.emplace_back("backup location " + backup.options.places.at(i).name, &backup.places.at(i).health);
   if (backup.options.pgbackrest) sources.emplace_back("pgBackRest", &backup.pgbackrest_health);
   sources.emplace_back(kRunReportName, &backup.report_health);
   sources.emplace_back("the WAL archive", &backup.wal_health);

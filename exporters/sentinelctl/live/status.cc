@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/forecast/next_failure.h"
+#include "common/verdict/words.h"
 
 namespace sentinelctl {
 namespace {
@@ -49,7 +50,7 @@ std::string SurvivalText(const Report& service) {
   if (!WouldSurvive(service)) return title + (service.now.grade == Grade::kGood ? CardRowsText(service.next) : "");
   if (SurvivalOf(service) == Result::kYes) return "";
   const Forecast& unknown = *FirstUnknownForecast(service);
-  return title + kIndent + "If " + unknown.gone + " fails: " + WhyAndRemedy(unknown) + "\n";
+  return title + kIndent + "If " + PartInWords(unknown.gone) + " fails: " + WhyAndRemedy(unknown) + "\n";
 }
 
 }  // namespace

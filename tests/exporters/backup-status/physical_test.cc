@@ -498,7 +498,7 @@ TEST_F(PhysicalTest, OneUnreadableFolderDoesNotHideTheOthers) {
   for (const std::string names : {"%F", "%F/base.tar.gz"})
     EXPECT_THAT(Polling(Files(names)).Result(), Says("unreadable, restorable", "chmod -R g+rX")) << names;
   EXPECT_THAT(Polling(Files("%F/*") + ", schedule: {every: 1s}").Result(),
-              Says("valid, restorable. The exporter cannot read place disk"));
+              Says("valid, restorable. The exporter cannot read backup location disk"));
   EXPECT_EQ(SourceState(Polling(Files("%F") + Wal("b")).Poll().wal_health->status), "denied");
   setfsuid(user);
   for (const char* folder : {"b/2026-01-02", "b/private"}) fs::permissions(directory_ / folder, fs::perms::owner_all);
