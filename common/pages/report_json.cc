@@ -39,7 +39,8 @@ void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
     }
     for (const Report& report : peer.response->reports)
       for (const Forecast& forecast : report.forecasts)
-        if (forecast.by != "part")
+        // A backup folder is the only part that no forecast for a machine covers.
+        if (forecast.by != "part" || (forecast.service == "backup" && forecast.machine.empty()))
           forecasts.push_back(JsonObject{{"url", peer.url},
                                          {"service", forecast.service},
                                          {"scope", forecast.scope},

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "common/forecast/next_failure.h"
+#include "common/pages/report_json.h"
 #include "common/pages/service_page.h"
 #include "tests/common/exporting.h"
 #include "tests/support/peer.h"
@@ -190,6 +191,14 @@ TEST(Peers, PollEachOtherWithoutLoopsAndNotForVisitors) {
   const int polls = broken.connections();
   for (int i = 0; i < 50; ++i) service(first);
   EXPECT_LE(broken.connections(), polls + 2);  // Regular polls continue.
+}
+
+TEST(PeerForecasts, IncludeNoPartsExceptBackupFolders) {
+  Report report;
+  report.forecasts = {{"backup", "orders", "part", "place disk"}, {"postgres", "orders", "part", "pg1"}};
+  const PeerState peer{"http://b:1", std::make_shared<PeerReports>(PeerReports{"b", "1", "watch1", {report}}), 1000};
+  const PeerReports read = ReadReportJson(ReportJson({}, {}, {Instant(), 1000}, {peer})).value();
+  EXPECT_THAT(read.peer_forecasts, testing::ElementsAre(testing::Field(&Forecast::gone, "place disk")));
 }
 
 }  // namespace peers_test

@@ -59,6 +59,11 @@ bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspe
   });
 }
 
+// Only the backup exporter itself has all the facts, which Prometheus and its peers lack.
+std::string FolderRemedy(const ReportedForecast& folder, const std::string& remedy) {
+  return "; " + (folder.preconditions.empty() ? "name backup-status and the other exporters with --exporter" : remedy);
+}
+
 bool DeclaresMachines(const Snapshot& snapshot) {
   return std::ranges::any_of(snapshot.machine_lists, [](auto& list) { return !list.empty(); });
 }
@@ -105,6 +110,10 @@ std::string MachineGap(const Snapshot& snapshot) {
     if (is_unplaced(forecast))
       return ServiceText(forecast) + " may run there, because its server at " + forecast.gone +
              " is on no declared machine; add that address or its network under the exporter's key machines";
+  for (const ReportedForecast& forecast : snapshot.forecasts)
+    if (forecast.stale && IsFolder(forecast))
+      return "the " + PartInWords(forecast.gone) + " of " + forecast.scope +
+             " may be there, and its forecast is stale; check the scrape, or raise --max-age";
   return UnmatchedGap(snapshot, Unmatched::kSiteWithoutServer);
 }
 
@@ -120,8 +129,11 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
       if (other_sites.contains(AsciiLower(server->site))) continue;
       if (IsFolder(*server) && (!has_forecast || server->site.empty()))
         return "the " + PartInWords(server->gone) + " of " + server->scope + " may be at " + site +
-               "; set its target_site to a site that the other exporters know";
-      if (server->by == "machine" && !has_forecast)
+               FolderRemedy(*server, "set its target_site to a site that the other exporters know");
+      // MachineGap() finds a bucket that is neither on a declared machine nor at a provider.
+      const bool is_at_provider =
+          server->service == "backup" && server->machine_name.empty() && DeclaresMachines(snapshot);
+      if (server->by == "machine" && !has_forecast && !is_at_provider)
         return ServiceText(*server) + " may run at " + site + "; give the machine of " + server->gone +
                " its site under the exporter's key machines";
     }
@@ -163,8 +175,8 @@ std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForeca
     for (const ReportedForecast* location : suspects)
       if (IsFolder(*location) && !IsDispensable(*location, suspects, view))
         return "the " + PartInWords(location->gone) + " of " + location->scope +
-               " may be on that machine, and no valid backup is known to be elsewhere; keep a copy at another site, "
-               "and give each location its target_site";
+               " may be on that machine, and no valid backup is known to be elsewhere" +
+               FolderRemedy(*location, "keep a copy at another site, and give each location its target_site");
   }
   return "";
 }

@@ -117,6 +117,21 @@ TEST(BackupForecasts, ManyBackupsWithASinglePlaceShareOneRow) {
   EXPECT_EQ(forecasts[0].scope, "db0 and 34 more backups");
 }
 
+TEST(BackupForecasts, AmongManyBackupsFoldersThatMayShareAMachineRemain) {
+  std::vector<std::shared_ptr<BackupBoard>> boards;
+  for (int i = 0; i < 35; ++i) {
+    Watched w("backups: [{name: db" + std::to_string(i) +
+              ", places: [{name: disk, directory: /a, target_site: home}, " + "{name: copy, directory: /b" +
+              (i > 0 ? ", target_site: cloud" : "") + "}]}]");
+    for (const char* place : {"disk", "copy"}) w.List(1, place, {FileOf(0)});
+    w.Read(1, FileOf(0));
+    boards.push_back(MakeBoard(std::move(w.backup)));
+  }
+  const std::vector<Forecast> forecasts = BackupsPage(boards, nullptr).Describe(HourNow(1)).forecasts;
+  ASSERT_EQ(forecasts.size(), 3u);
+  EXPECT_EQ(forecasts[0].scope, "db0");
+}
+
 TEST(BackupSites, ABucketFailsWithTheSiteOfItsMachine) {
   DeclareMachines({{"store", "cloud", {"10.0.0.2"}}});
   Watched w("backups: [{name: a, places: [{name: s3, s3: {url: 'http://10.0.0.2:9000', bucket: b}}]}]");

@@ -93,6 +93,27 @@ TEST(Placement, AFolderMayShareTheMachineOfABucket) {
   EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
 }
 
+TEST(Placement, AStaleFolderMayBeAnywhere) {
+  Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "part", "place disk")});
+  snapshot.forecasts.back().stale = true;
+  for (const char* name : {"cloud", "host2"}) EXPECT_THAT(Ask(snapshot, name).gap, HasSubstr("is stale"));
+}
+
+TEST(Placement, TheFolderOfAPeerCounts) {
+  Snapshot snapshot = PostgresOnTwoSites({});
+  snapshot.peer_forecasts = {{"backup", "main", "part", "place disk"}};
+  AddServicesOfPeers(snapshot);
+  for (const char* name : {"cloud", "host2"}) EXPECT_THAT(Ask(snapshot, name).gap, HasSubstr("name backup-status"));
+}
+
+TEST(Placement, AProvidersBucketIsAtNoDeclaredSite) {
+  Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "machine", "s3.example.org", "s3")});
+  snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
+  EXPECT_EQ(Ask(snapshot, "cloud").gap, "");
+  snapshot.unmatched = {{Unmatched::kServerWithoutMachine, "s3.example.org", "No machine."}};
+  EXPECT_EQ(ResultOf(Ask(snapshot, "cloud")), Result::kUnknown);
+}
+
 TEST(Placement, UnmatchedSitesPreventAYes) {
   Snapshot snapshot = PostgresOnTwoSites({});
   snapshot.unmatched = {{Unmatched::kServerWithoutSite, "10.0.0.3", "No site."}};
