@@ -134,7 +134,7 @@ groups:
             .Value | humanizeDuration }} old){{ end }}{{ end }}
           description: >-
             All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-            failover_time). The exporter's status page shows the cause and what to do.
+            failover_time). Fix the cause that the summary names. Without one, read the members' logs.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoLeader.md{{ end }}
           dashboard_url: >-

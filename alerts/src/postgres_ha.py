@@ -139,7 +139,7 @@ RULES: list[Rule] = [
         + BLOCKER.replace("$labels.pg_cluster", "$labels.scope"),
         description="""
             All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-            failover_time). The exporter's status page shows the cause and what to do.""",
+            failover_time). Fix the cause that the summary names. Without one, read the members' logs.""",
         dashboard=FAILOVER, of="scope"),
 
     record(

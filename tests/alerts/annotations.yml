@@ -333,7 +333,7 @@ PostgresNoLeader:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
     All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or failover_time).
-    The exporter's status page shows the cause and what to do.
+    Fix the cause that the summary names. Without one, read the members' logs.
 PostgresNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-

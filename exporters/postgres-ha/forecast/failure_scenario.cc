@@ -404,7 +404,7 @@ double MarkDownSeconds(const Scenario& s, const MemberSnapshot& successor, Check
       if (!server.fall || server.rise.value_or(0) == 0) continue;
       const double interval_seconds = Seconds(site.route_switch_time) / *server.rise;
       list.Assume("HAProxy checks the leader at least every " + InWords(interval_seconds) +
-                  ": routes.switch_time is its inter times rise.");
+                  ", as routes.switch_time implies.");
       seconds = std::max(seconds, *server.fall * kIntervalsPerFailedCheck * interval_seconds);
       is_known = true;
     }

@@ -10,7 +10,7 @@ namespace {
 // The evidence of quick_reboot has its own remedy.
 const std::map<std::string_view, const char*> kRemedies = {
     {"automatic_failover", "Switch over to a replica first, or plan for the downtime."},
-    {"candidate", "Make a successor ready first."},
+    {"candidate", "Make a successor ready first, or plan for the downtime."},
     {"candidate_address", "Correct that server's entry in HAProxy."},
     {"candidate_path", "Correct HAProxy's health check."},
     {"clients_served", "Restore the service first: sentinelctl status has the cause."},
