@@ -16,6 +16,7 @@ constexpr Duration kDiscoveryTimeout = 20s;
 constexpr Duration kStepTimeout = 5s;
 // A target that waits for the results of others, such as the application's login, tries again every second.
 constexpr Duration kIdleTimeout = 2500ms;
+constexpr Duration kRecoveryTimeout = 10s;
 constexpr Duration kRecheckInterval = 20ms;
 
 struct Line {
@@ -40,6 +41,15 @@ bool IsAwaited(const TargetState& target, const Now& asked) {
   return repeats && waited < kIdleTimeout;
 }
 
+bool HasTimeout(const Scraper& scraper) { return std::ranges::any_of(scraper.States(), &TargetState::timed_out); }
+
+bool HasRecovered(const Scraper& scraper) {
+  const auto is_up = [](const Report& report) {
+    return report.now.title.empty() || report.now.grade == Grade::kGood || report.now.grade == Grade::kWarn;
+  };
+  return !HasTimeout(scraper) && std::ranges::all_of(scraper.Reports(Now::Read()), is_up);
+}
+
 // Polls all targets, including those that the first polls discover, and returns their states.
 std::vector<TargetState> PollAll(Scraper& scraper, std::vector<Group>& groups) {
   const auto discovered = std::make_shared<std::atomic<bool>>(false);
@@ -49,8 +59,10 @@ std::vector<TargetState> PollAll(Scraper& scraper, std::vector<Group>& groups) {
                              .refresh = [discovered] { *discovered = true; }});
   scraper.Set(groups);
   const Deadline deadline = Deadline::In(kDiscoveryTimeout);
+  bool has_timed_out = false;
   while (!deadline.Over()) {
     const bool ready = scraper.ready();  // Read it first, so that no discovery is missed.
+    has_timed_out |= HasTimeout(scraper);
     if (discovered->exchange(false))
       scraper.Set(groups);
     else if (ready)
@@ -65,7 +77,10 @@ std::vector<TargetState> PollAll(Scraper& scraper, std::vector<Group>& groups) {
   const auto is_awaited = [&](auto& target) { return IsAwaited(target, asked); };
   for (const Deadline end = Deadline::In(kDiscoveryTimeout); !end.Over(); Deadline::In(kRecheckInterval).Sleep()) {
     if (discovered->exchange(false)) scraper.Set(groups);
-    if (std::ranges::none_of(scraper.States(), is_awaited)) break;
+    has_timed_out |= HasTimeout(scraper);
+    // All targets have connected at once, which can delay a busy host. The following polls show whether that was all.
+    const bool may_recover = has_timed_out && Clock::now() - asked.at < kRecoveryTimeout && !HasRecovered(scraper);
+    if (!may_recover && std::ranges::none_of(scraper.States(), is_awaited)) break;
   }
   // A login may still be under way, and a server may delay its refusal.
   scraper.Leave(Deadline::In(kDiscoveryTimeout));

@@ -153,6 +153,7 @@ struct TargetState {
   bool tried = true;                     // false: there was nothing to ask this time
   std::string what = {};                 // its kind, for people
   bool overdue = false;                  // its call has outlasted the deadline, and has yet to report why
+  bool timed_out = false;                // Its last poll got no response in time.
 };
 
 // Runs every target in a thread of its own, or in one that it has while it is at work, lets it look, and renders pages. A

@@ -322,7 +322,8 @@ TargetState Worker::state() {
                        h.next_try == Instant::max() ? 0 : now.Unix(h.next_try),
                        h.tried,
                        what,
-                       overdue};
+                       overdue,
+                       absl::IsDeadlineExceeded(h.look)};
   });
 }
 

@@ -99,6 +99,16 @@ TEST(App, SaysWhatItDidNotAskAndWhatFollows) {
             "  test  a: ok\n  It works\n1 of 1 target is ok: the configuration is valid, but see the problems above\n");
 }
 
+TEST(App, TheCheckFailsOnlyForTimeoutsThatLast) {
+  TemporaryDirectory directory;
+  WriteText(directory / "busy.yml", "targets: [a]\ntimeouts: 5\n");
+  WriteText(directory / "hung.yml", "targets: [a]\ntimeouts: 1000\n");
+  Process busy(Words({"--check-config=connect", "--config.file=" + directory / "busy.yml"}));
+  Process hung(Words({"--check-config=connect", "--config.file=" + directory / "hung.yml"}));
+  EXPECT_EQ(busy.Await(), 0) << busy.Out();
+  EXPECT_EQ(hung.Await(Deadline::In(60s)), 1) << hung.Out();
+}
+
 TEST(App, ReadsVariablesIfThereIsNoFile) {
   const Environment given = {{"TEST_TARGETS", " a$b, \"c\" ,"}, {"TEST_LINES", ""}};
   Process checked(Words({"--check-config"}), given);

@@ -79,6 +79,7 @@ struct Plan {
   int lines;
   Duration leave, look;
   bool refused = false, idle = false;
+  int timeouts = 0;  // So many of the first polls time out.
 };
 
 class Eye : public Collector {
@@ -93,6 +94,7 @@ class Eye : public Collector {
     counter_->Looked();
     deadline.AtMost(plan_.look).Sleep();
     if (plan_.refused) return {absl::PermissionDeniedError("wrong password")};
+    if (plan_.timeouts-- > 0) return {absl::DeadlineExceededError("no response"), Clock::now() + 200ms};
     Next next;
     next.tried = !plan_.idle;
     return next;
@@ -149,6 +151,7 @@ absl::StatusOr<std::vector<Group>> Load(Fields& config, const std::vector<Group>
   bool discover = config.Bool("discover", false);
   Plan plan{config.Time("delay", 0s, 0s, 1h), config.Integer("lines", 1, 0, 5000),
             config.Time("leave", 0s, 0s, 1h), config.Time("look", 0s, 0s, 1h), config.Bool("refused", false), config.Bool("idle", false)};
+  plan.timeouts = config.Integer("timeouts", 0, 0, 1000);
   const bool down = config.Bool("down", false);
   const std::string bug = config.String("bug");
   if (auto status = config.Finish(); !status.ok()) return status;
