@@ -51,7 +51,9 @@ bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspe
   for (const ReportedForecast* other : suspects) {
     if (other->gone == folder.gone) continue;
     if (folder.site.empty() || other->site.empty()) return false;
-    if (other->site == folder.site) is_alone = false;
+    if (AsciiLower(other->site) != AsciiLower(folder.site)) continue;
+    if (other->site != folder.site) return false;  // The exporter has judged each spelling as a site of its own.
+    is_alone = false;
   }
   if (is_alone) return folder.after == After::kWorks;
   return std::ranges::any_of(backup, [&](auto* loss) {

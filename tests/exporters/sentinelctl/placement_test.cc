@@ -78,6 +78,7 @@ TEST(Placement, TwoFoldersMayShareAMachineUnlessTheirSitesDiffer) {
     return ResultOf(Ask(snapshot, "host1"));
   };
   EXPECT_EQ(answer("", After::kWorks), Result::kUnknown);
+  EXPECT_EQ(answer("Home", After::kWorks), Result::kUnknown);
   EXPECT_EQ(answer("home", After::kByHand), Result::kUnknown);
   EXPECT_EQ(answer("home", After::kWorks), Result::kYes);  // A third location is at another site.
   EXPECT_EQ(answer("cloud", After::kWorks), Result::kYes);
