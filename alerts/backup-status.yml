@@ -36,7 +36,8 @@ groups:
             $labels.namespace $labels.env $labels.environment $labels.team | query }} (exit status {{ .Value }}){{ end }}{{
             range printf "max by (state) (backup_newest_file_state{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) ==
             1" $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.state
-            "valid" }}; the newest file is good{{ else }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}
+            "valid" }}; the newest file passes its checks, but may be from an earlier run{{ else }}, the newest file is {{
+            .Labels.state }}{{ end }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good.
             The exporter's status page shows the reason. Fix it, and start the backup again.

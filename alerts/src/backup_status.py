@@ -38,7 +38,8 @@ RULES: list[Rule] = [
             {{ $labels.backup }}: the last backup failed{{ range printf "max(backup_last_run_exit_code{backup='%s'}) > 0"
             $labels.backup | query }} (exit status {{ .Value }}){{ end }}{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s'}) == 1" $labels.backup | query }}{{ if eq .Labels.state "valid"
-            }}; the newest file is good{{ else }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""",
+            }}; the newest file passes its checks, but may be from an earlier run{{ else
+            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""",
         description="""
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may
             be good. The exporter's status page shows the reason. Fix it, and start the backup again.""",

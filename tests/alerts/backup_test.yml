@@ -35,7 +35,7 @@ tests:
         exp_alerts:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
-              summary: "a: the last backup failed (exit status 3); the newest file is good"
+              summary: "a: the last backup failed (exit status 3); the newest file passes its checks, but may be from an earlier run"
 
   - name: "BackupMissed: a fires after a minute; b on time for another observer, c failed, d that never
       worked, e missing are quiet; resolves"
