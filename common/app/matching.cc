@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/text/strings.h"
+
 namespace {
 
 const Metric kUnmatchedInfo(
@@ -31,7 +33,9 @@ bool KnowsItsServers(const std::vector<Report>& reports) {
 
 // A bucket at a site without declared machines is a provider's service, and runs on none of them.
 bool IsProvidersBucket(const Forecast& forecast, const MachineList& machines) {
-  const auto is_elsewhere = [&](auto& machine) { return !machine.site.empty() && machine.site != forecast.site; };
+  const auto is_elsewhere = [&](auto& machine) {
+    return !machine.site.empty() && AsciiLower(machine.site) != AsciiLower(forecast.site);
+  };
   return forecast.service == "backup" && !forecast.site.empty() && std::ranges::all_of(machines, is_elsewhere);
 }
 

@@ -123,6 +123,8 @@ PlaceOptions ReadPlace(Fields& fields, const BackupOptions& backup) {
   p.interval = fields.Time("interval", p.source.s3 ? 5min : 1min, 1s, 24h);
   p.max_lag = fields.Time("max_lag", 6h, 1s, kYears);
   p.retention = fields.Time("retention", backup.retention, 1min, kYears);
+  p.machine = ReadHost(fields, "machine", fields.String("machine"));
+  if (p.source.s3) WarnOfNoEffect(fields, {"machine"}, "on a bucket, whose url names the machine");
   if (is_primary) WarnOfNoEffect(fields, {"max_lag", "retention"}, "in the first place, which holds no copies");
   if (!is_primary && p.retention <= p.max_lag)
     WarnOfNoEffect(fields, {"max_lag"}, "on any but the newest backup, because retention is not longer");
@@ -233,6 +235,8 @@ BackupOptions ReadBackup(Fields& fields) {
   }
   if (fields.Has("wal")) b.wal = ReadWal(fields.Map("wal"));
   if (fields.Has("pgbackrest")) b.pgbackrest = ReadPgbackrest(fields.Map("pgbackrest"), b.wal);
+  b.stored_on = ReadHost(fields, "stored_on", fields.String("stored_on"));
+  if (!b.HasRepository()) WarnOfNoEffect(fields, {"stored_on"}, "on places, which have their own key machine");
   if (!b.places.empty()) b.access_advice = AccessAdvice(b.places.front().source);
   if (b.places.size() > kMaxPlaces) fields.Error("places", "more than 8");
   if (b.places.empty()) WarnOfNoEffect(fields, {"files"}, "without places");

@@ -64,9 +64,10 @@ struct PlaceOptions {
   std::string name;  // The label `place`.
   std::string target_site;
   SourceOptions source;
-  Duration interval{};   // Between two polls.
-  Duration max_lag{};    // How soon after a backup its copy must be here.
-  Duration retention{};  // Older backups need no copy here.
+  Duration interval{};    // Between two polls.
+  Duration max_lag{};     // How soon after a backup its copy must be here.
+  Duration retention{};   // Older backups need no copy here.
+  std::string machine{};  // That holds a folder. Empty if it is unknown.
 };
 
 struct WalOptions {
@@ -100,7 +101,9 @@ struct BackupOptions {
   std::optional<WalOptions> wal;
   std::optional<PgbackrestOptions> pgbackrest;
   std::string access_advice{};  // How to let the exporter read the primary place.
+  std::string stored_on{};      // The machine with the repository of pgBackRest, restic or borg, if it is known.
 
+  bool HasRepository() const { return places.empty() || pgbackrest; }
   bool HasOnlyReports() const { return places.empty() && !pgbackrest; }
 };
 

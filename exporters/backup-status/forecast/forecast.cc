@@ -16,6 +16,12 @@ std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now) 
                                    (remaining.point ? ", as of " + AgoText(*remaining.point, now) : "") + ".";
       list.Met(kName, evidence, observed);
       list.ExpectNoFailover(evidence);
+      if (backup.options.wal) list.Assume("The WAL archive of " + name + " remains, if these backups need it.");
+    } else if (backup.options.places.empty()) {
+      list.Unknown(kName, "No backup of " + name + " is known outside its repository.",
+                   backup.options.stored_on.empty()
+                       ? "Name the repository's machine under the key stored_on."
+                       : "The exporter cannot see further repositories, so check them by hand.");
     } else if (today.has_valid_backup.IsUnknown() || remaining.has_valid_backup.IsUnknown()) {
       list.Unknown(kName, "It is unknown whether another valid backup of " + name + " remains.",
                    "Keep a copy that the exporter can list and verify in another place.");

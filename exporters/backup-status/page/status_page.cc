@@ -165,23 +165,12 @@ ReportTable TableOf(const std::vector<Summary>& backups, const Now& now) {
   return table;
 }
 
-// A folder may be mounted from any machine of its site. whatif then needs even the harmless forecasts.
-bool MayShareMachine(const std::vector<PlaceOptions>& places) {
-  for (const PlaceOptions& folder : places)
-    for (const PlaceOptions& other : places) {
-      const bool has_sites = !folder.target_site.empty() && !other.target_site.empty();
-      const bool is_apart = has_sites && folder.target_site != other.target_site;
-      if (&other != &folder && !folder.source.s3 && !is_apart) return true;
-    }
-  return false;
-}
-
 // A backup with a single place is obviously lost with it. Many such forecasts for one name become one row, so that they
 // do not bury the others.
 void AddSinglePlaceForecasts(std::vector<Forecast> forecasts, Report& report) {
-  std::map<std::tuple<std::string_view, std::string, std::string, After>, std::vector<Forecast>> groups;
+  std::map<std::tuple<std::string_view, std::string, std::string, std::string, After>, std::vector<Forecast>> groups;
   for (Forecast& forecast : forecasts)
-    groups[{forecast.by, forecast.gone, forecast.machine, forecast.after}].push_back(forecast);
+    groups[{forecast.by, forecast.gone, forecast.machine, forecast.site, forecast.after}].push_back(forecast);
   for (auto& [key, group] : groups) {
     if (group.size() > kFew) {
       const std::string others = std::to_string(group.size() - 1) + " more backups";
@@ -215,10 +204,8 @@ Report BackupsPage::Describe(const Now& now) {
           std::any_of(failures.begin(), failures.end(), [&](auto& run) { return run.second == event.unix_seconds; });
       if (is_failure || !only_problems) report.events.push_back(std::move(event));
     }
-    std::vector<Forecast>& forecasts = snapshot.places.size() == 1 ? of_single_places : report.forecasts;
-    const bool lists_all = !only_problems || MayShareMachine(snapshot.options.places);
-    for (Forecast& forecast : ForecastsOf(snapshot, now))
-      if (forecast.after != After::kWorks || lists_all) forecasts.push_back(std::move(forecast));
+    std::vector<Forecast>& forecasts = snapshot.places.size() <= 1 ? of_single_places : report.forecasts;
+    for (Forecast& forecast : ForecastsOf(snapshot, now)) forecasts.push_back(std::move(forecast));
   }
   AddSinglePlaceForecasts(std::move(of_single_places), report);
   if (drills_)

@@ -135,40 +135,89 @@ Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot
   return false;
 }
 
-// A folder may be mounted from any machine, so only an S3 server has a name.
-std::string MachineWith(const SourceOptions& source) {
-  const auto server = source.s3 ? ParseHostPort(HostPortOf(source.s3->url)) : absl::NotFoundError("");
-  return server.ok() ? MachineOf(server->host) : "";
+// A place, or a tool's repository. Unknown names are empty.
+struct BackupLocation {
+  std::string part = {};
+  std::string host = {};
+  std::string target_site = {};
+  PlaceSet places = {};
+  bool is_bucket = false;
+};
+
+// A folder may be mounted from any machine, so only the configuration knows its host.
+std::string HostOfPlace(const PlaceOptions& place) {
+  if (!place.source.s3) return place.machine;
+  const auto server = ParseHostPort(HostPortOf(place.source.s3->url));
+  return server.ok() ? server->host : "";
 }
 
-std::string SiteOf(const PlaceOptions& place) {
-  const std::optional<DeclaredMachine> machine = FindMachine(MachineWith(place.source));
-  return machine && !machine->site.empty() ? machine->site : place.target_site;
+std::vector<BackupLocation> LocationsOf(const BackupOptions& options, bool has_valid_file) {
+  std::vector<BackupLocation> locations;
+  for (std::size_t i = 0; i < options.places.size(); ++i) {
+    const PlaceOptions& place = options.places[i];
+    locations.push_back({.part = "place " + place.name,
+                         .host = HostOfPlace(place),
+                         .target_site = place.target_site,
+                         .places = PlaceSet().set(i),
+                         .is_bucket = place.source.s3.has_value()});
+  }
+  if (!options.HasRepository()) return locations;
+  // Prometheus does not store the machine of a part, so a repository is a part only while its machine is unknown.
+  // Beside valid files its location does not matter, because their forecasts do not count on it.
+  if (!options.stored_on.empty())
+    locations.push_back({.host = options.stored_on});
+  else if (!has_valid_file)
+    locations.push_back({.part = "repository"});
+  return locations;
+}
+
+struct LocationFailure {
+  PlaceSet places;
+  std::string machine;
+  std::string site;
+};
+
+// The keys are the kind and the name of what fails.
+using LocationFailures = std::map<std::pair<std::string_view, std::string>, LocationFailure>;
+
+LocationFailures FailuresOf(const std::vector<BackupLocation>& locations) {
+  LocationFailures failures;
+  for (const BackupLocation& location : locations) {
+    const std::string machine = location.host.empty() ? "" : MachineOf(location.host);
+    const std::optional<DeclaredMachine> declared = FindMachine(machine);
+    const std::string site = declared && !declared->site.empty() ? declared->site : location.target_site;
+    if (!location.part.empty()) failures[{"part", location.part}] = {location.places, machine, site};
+    if (!machine.empty()) {
+      LocationFailure& failure = failures[{"machine", machine}];
+      failure.places |= location.places;
+      // An undeclared machine with a site can pass for a provider's, and only a bucket may be there.
+      if (failure.site.empty() && (declared || location.is_bucket)) failure.site = site;
+    }
+    for (const std::string& name : {location.target_site, site})
+      if (!name.empty()) failures[{"site", name}].places |= location.places;
+  }
+  return failures;
 }
 
 std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
                                       const BackupSnapshot& snapshot) {
-  std::map<std::pair<std::string_view, std::string>, PlaceSet> failures;
-  for (std::size_t i = 0; i < snapshot.places.size(); ++i) {
-    const PlaceOptions& place = snapshot.options.places[i];
-    failures[{"part", "place " + place.name}].set(i);
-    if (const std::string machine = MachineWith(place.source); !machine.empty()) failures[{"machine", machine}].set(i);
-    for (const std::string& site : {place.target_site, SiteOf(place)})
-      if (!site.empty()) failures[{"site", site}].set(i);
-  }
-  // pgBackRest does not report where its repositories are, so they may be affected too.
-  const Tri pgbackrest = snapshot.options.pgbackrest ? Tri() : Tri(false);
+  // A tool may have further repositories, and does not report where they are.
+  const Tri repository_remains = snapshot.options.HasRepository() ? Tri() : Tri(false);
+  const bool has_valid_file = HasValidFile(items, snapshot.places, ~PlaceSet()).IsYes();
   std::vector<LossScenario> scenarios;
-  for (auto& [what, failed] : failures) {
-    const Tri has_valid_backup = Either(HasValidFile(items, snapshot.places, ~failed), pgbackrest);
-    LossScenario scenario{what.first, what.second, "", {has_valid_backup, run.RecoveryPoint(~failed)}, std::nullopt};
-    for (std::size_t i = 0; i < snapshot.places.size(); ++i) {
-      if (failed[i] && scenario.by == "part") scenario.machine = MachineWith(snapshot.options.places[i].source);
-      if (failed[i] && scenario.by != "site") scenario.site = SiteOf(snapshot.options.places[i]);
-      if (const auto& listed_at = snapshot.places[i].listed_at; !failed[i] && listed_at)
-        scenario.listed_at = std::min(scenario.listed_at.value_or(*listed_at), *listed_at);
-    }
-    scenarios.push_back(std::move(scenario));
+  for (const auto& [what, failure] : FailuresOf(LocationsOf(snapshot.options, has_valid_file))) {
+    const PlaceSet remaining = ~failure.places;
+    const Tri has_valid_backup = Either(HasValidFile(items, snapshot.places, remaining), repository_remains);
+    std::optional<double> oldest_listing;
+    for (std::size_t i = 0; i < snapshot.places.size(); ++i)
+      if (const auto& listed_at = snapshot.places[i].listed_at; remaining[i] && listed_at)
+        oldest_listing = std::min(oldest_listing.value_or(*listed_at), *listed_at);
+    scenarios.push_back({.by = what.first,
+                         .name = what.second,
+                         .machine = failure.machine,
+                         .remaining = {has_valid_backup, run.RecoveryPoint(remaining)},
+                         .listed_at = oldest_listing,
+                         .site = failure.site});
   }
   return scenarios;
 }

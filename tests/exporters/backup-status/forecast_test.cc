@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/app/matching.h"
 #include "common/endpoint/machines.h"
 #include "exporters/backup-status/forecast/forecast.h"
 #include "exporters/backup-status/page/page.h"
@@ -117,7 +118,7 @@ TEST(BackupForecasts, ManyBackupsWithASinglePlaceShareOneRow) {
   EXPECT_EQ(forecasts[0].scope, "db0 and 34 more backups");
 }
 
-TEST(BackupForecasts, AmongManyBackupsFoldersThatMayShareAMachineRemain) {
+TEST(BackupForecasts, ManyBackupsKeepTheirHarmlessForecasts) {
   std::vector<std::shared_ptr<BackupBoard>> boards;
   for (int i = 0; i < 35; ++i) {
     Watched w("backups: [{name: db" + std::to_string(i) +
@@ -128,7 +129,7 @@ TEST(BackupForecasts, AmongManyBackupsFoldersThatMayShareAMachineRemain) {
     boards.push_back(MakeBoard(std::move(w.backup)));
   }
   const std::vector<Forecast> forecasts = BackupsPage(boards, nullptr).Describe(HourNow(1)).forecasts;
-  ASSERT_EQ(forecasts.size(), 3u);
+  ASSERT_EQ(forecasts.size(), 3u + 34 * 4);
   EXPECT_EQ(forecasts[0].scope, "db0");
 }
 
@@ -139,6 +140,65 @@ TEST(BackupSites, ABucketFailsWithTheSiteOfItsMachine) {
   DeclareMachines({});
   EXPECT_EQ(forecasts.size(), 3u);
   for (const Forecast& forecast : forecasts) EXPECT_EQ(forecast.by == "site" ? forecast.gone : forecast.site, "cloud");
+}
+
+TEST(BackupSites, ASharedRowDoesNotSpanSites) {
+  std::vector<std::shared_ptr<BackupBoard>> boards;
+  for (int i = 0; i < 5; ++i) {
+    Watched w("backups: [{name: db" + std::to_string(i) +
+              ", places: [{name: disk, directory: /b, target_site: " + (i < 4 ? "home" : "cloud") + "}]}]");
+    boards.push_back(MakeBoard(std::move(w.backup)));
+  }
+  EXPECT_THAT(BackupsPage(boards, nullptr).Describe(HourNow(1)).forecasts,
+              testing::Contains(testing::Field(&Forecast::site, "cloud")));
+}
+
+TEST(BackupSites, FoldersFailWithTheirMachine) {
+  for (const std::string machine : {"db1", "nas"}) {
+    Watched w(
+        "backups: [{name: a, places: [{name: disk, directory: /a, machine: DB1}, "
+        "{name: copy, directory: /b, machine: " +
+        machine + "}]}]");
+    for (const char* place : {"disk", "copy"}) w.List(1, place, {FileOf(0)});
+    ReadAll(w, 1);
+    EXPECT_THAT(Follows(w, 1, "db1"), HasSubstr(machine == "db1" ? "by_hand: " : "works: "));
+  }
+}
+
+TEST(BackupSites, ARepositoryHasAForecastWithOrWithoutItsMachine) {
+  DeclareMachines({{"store", "cloud", {"10.0.0.2"}}});
+  for (const std::string tool : {"", ", pgbackrest: {stanza: a}", ", wal: {directory: /wal}"}) {
+    Watched anywhere("backups: [{name: a" + tool + "}]");
+    EXPECT_THAT(Follows(anywhere, 1, "repository"), HasSubstr("unknown: "));
+    Watched placed("backups: [{name: a, stored_on: 10.0.0.2" + tool + "}]");
+    EXPECT_EQ(Follows(placed, 1, "repository"), "");
+    for (const char* gone : {"store", "cloud"}) EXPECT_THAT(Follows(placed, 1, gone), HasSubstr("unknown: "));
+  }
+  DeclareMachines({});
+}
+
+TEST(BackupSites, ARepositoryMattersOnlyWhileNoPlaceHasAValidFile) {
+  Watched w("backups: [{name: a, pgbackrest: {stanza: a}, places: [{name: disk, directory: /a}]}]");
+  w.List(1, "disk", {});
+  EXPECT_THAT(Follows(w, 1, "repository"), HasSubstr("unknown: "));
+  w.List(2, "disk", {FileOf(0)});
+  ReadAll(w, 2);
+  EXPECT_EQ(Follows(w, 2, "repository"), "");
+}
+
+TEST(BackupSites, OnlyABucketAtAnotherSiteNeedsNoDeclaredMachine) {
+  const auto is_unmatched = [](const std::string& keys) {
+    Watched w("backups: [{name: a, " + keys + "}]");
+    const Report report = BackupsPage({MakeBoard(w.backup)}, nullptr).Describe(HourNow(1));
+    return !MatchMachines({report}, {}, {}).unmatched.empty();
+  };
+  DeclareMachines({{"db1", "home"}});
+  EXPECT_FALSE(is_unmatched("places: [{name: s3, target_site: s3, s3: {url: 'http://nas:9000', bucket: b}}]"));
+  EXPECT_TRUE(is_unmatched("places: [{name: s3, target_site: Home, s3: {url: 'http://nas:9000', bucket: b}}]"));
+  EXPECT_TRUE(is_unmatched("places: [{name: disk, target_site: attic, directory: /a, machine: nas}]"));
+  EXPECT_TRUE(is_unmatched("stored_on: nas"));
+  EXPECT_FALSE(is_unmatched("stored_on: db1"));
+  DeclareMachines({});
 }
 
 }  // namespace forecast_test
