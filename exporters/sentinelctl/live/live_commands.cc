@@ -69,7 +69,6 @@ struct WhatIfAnswer {
   Result result = Result::kYes;
   std::vector<std::string> gaps = {};
   std::vector<std::pair<std::string, std::vector<ReportedForecast>>> by_name = {};  // The name is empty for all.
-  std::vector<std::string> left_out = {};  // The headlines of reports without forecasts, such as for pgBackRest.
 };
 
 // For the list of all failures.
@@ -107,9 +106,6 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
       answer.gaps.push_back("some forecasts are stale");
   } else {
     AddServicesOfPeers(snapshot);
-    for (const Report& service : snapshot.services)
-      if (service.forecasts.empty() && service.next.survival != Survival::kNotJudged)
-        answer.left_out.push_back(service.now.title);
     if (command.prometheus.empty() && !command.Has("part"))
       for (const std::string& url : snapshot.silent_peers)
         answer.gaps.push_back("the peer " + url + " has not responded yet, so its services may run anywhere");
@@ -211,9 +207,6 @@ std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedFor
     }
     if (answer.result == Result::kYes) text += AssumptionsText(all, columns);
   }
-  if (answer.result == Result::kYes)
-    for (const std::string& title : answer.left_out)
-      text += Wrapped("", "Left out, because its machines are unknown: \"" + title + "\"", columns);
   if (!text.empty()) text += "\n";
   // Scripts read the last line.
   return text + (isatty(STDOUT_FILENO) ? Wrapped("", sentence, columns) : sentence + "\n");

@@ -40,10 +40,13 @@ std::set<std::string> SitesApartFrom(const std::string& site, const Snapshot& sn
   return others;
 }
 
-// A backup folder has no host. Prometheus stores the host of no part, so its buckets look like folders.
-bool IsFolder(const ReportedForecast& forecast) {
-  return forecast.service == "backup" && forecast.by == "part" && forecast.machine.empty();
+bool IsBackupLocation(const ReportedForecast& forecast) {
+  return forecast.service == "backup" && forecast.by == "part";
 }
+
+// A backup folder or repository whose machine is unknown. Prometheus stores the machine of no part, so all its backup
+// locations look like that.
+bool IsFolder(const ReportedForecast& forecast) { return IsBackupLocation(forecast) && forecast.machine.empty(); }
 
 // Whether valid backups remain without `folder` and without those of the `suspects` that may share its machine.
 bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspects, const ServiceForecasts& backup) {
@@ -63,7 +66,10 @@ bool IsDispensable(const ReportedForecast& folder, const ServiceForecasts& suspe
 
 // Only the backup exporter itself has all the facts, which Prometheus and its peers lack.
 std::string FolderRemedy(const ReportedForecast& folder, const std::string& remedy) {
-  return "; " + (folder.preconditions.empty() ? "name backup-status and the other exporters with --exporter" : remedy);
+  if (folder.gone == "repository") return "; name its machine under the backup's key stored_on";
+  return "; " + (folder.preconditions.empty()
+                     ? "name backup-status and the other exporters with --exporter, without --prometheus"
+                     : remedy);
 }
 
 bool DeclaresMachines(const Snapshot& snapshot) {
@@ -124,20 +130,27 @@ std::string SiteGap(const Snapshot& snapshot, const std::string& site) {
   const std::vector<ServiceForecasts> views = ForecastsByService(snapshot);
   const std::set<std::string> other_sites = SitesApartFrom(failed, snapshot, views);
   for (const ServiceForecasts& view : views) {
+    std::set<std::string> spellings;
+    for (const ReportedForecast* forecast : view)
+      if (forecast->by == "site" && AsciiLower(forecast->gone) == failed) spellings.insert(forecast->gone);
+    if (spellings.size() > 1)
+      return ServiceText(*view.at(0)) + " takes " + *spellings.begin() + " and " + *spellings.rbegin() +
+             " for two sites; use one spelling in its configuration";
     // An exporter that forecasts this site reports the servers that it cannot place as unmatched.
-    const bool has_forecast =
-        std::ranges::any_of(view, [&](auto* one) { return one->by == "site" && AsciiLower(one->gone) == failed; });
+    const bool has_forecast = !spellings.empty();
     for (const ReportedForecast* server : view) {
       if (other_sites.contains(AsciiLower(server->site))) continue;
-      if (IsFolder(*server) && (!has_forecast || server->site.empty()))
+      const bool lacks_site = IsBackupLocation(*server) && server->site.empty();
+      if (lacks_site || (IsFolder(*server) && !has_forecast))
         return "the " + PartInWords(server->gone) + " of " + server->scope + " may be at " + site +
                FolderRemedy(*server, "set its target_site to a site that the other exporters know");
       // MachineGap() finds a bucket that is neither on a declared machine nor at a provider.
       const bool is_at_provider =
           server->service == "backup" && server->machine_name.empty() && DeclaresMachines(snapshot);
-      if (server->by == "machine" && !has_forecast && !is_at_provider)
-        return ServiceText(*server) + " may run at " + site + "; give the machine of " + server->gone +
-               " its site under the exporter's key machines";
+      if (server->by != "machine" || has_forecast || is_at_provider) continue;
+      const std::string remedy = server->site.empty() ? "give the machine of " + server->gone + " its site"
+                                                      : "list machines of both " + site + " and " + server->site;
+      return ServiceText(*server) + " may run at " + site + "; " + remedy + " under the exporter's key machines";
     }
   }
   const std::string gap = UnmatchedGap(snapshot, Unmatched::kServerWithoutSite);
@@ -178,7 +191,7 @@ std::string FolderGap(const Snapshot& snapshot, const std::vector<ReportedForeca
       if (IsFolder(*location) && !IsDispensable(*location, suspects, view))
         return "the " + PartInWords(location->gone) + " of " + location->scope +
                " may be on that machine, and no valid backup is known to be elsewhere" +
-               FolderRemedy(*location, "keep a copy at another site, and give each location its target_site");
+               FolderRemedy(*location, "set the key machine of each folder, or keep a copy at another target_site");
   }
   return "";
 }

@@ -94,6 +94,32 @@ TEST(Placement, AFolderMayShareTheMachineOfABucket) {
   EXPECT_EQ(ResultOf(Ask(snapshot, "host2")), Result::kYes);
 }
 
+TEST(Placement, ARepositoryMayBeAnywhereUntilItsMachineIsNamed) {
+  Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "part", "repository")});
+  snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
+  snapshot.forecasts.back().after = After::kUnknown;
+  for (const char* name : {"cloud", "host2"}) EXPECT_THAT(Ask(snapshot, name).gap, HasSubstr("stored_on"));
+  snapshot.forecasts.back().by = "machine";
+  snapshot.forecasts.back().gone = "host1";
+  for (const char* name : {"cloud", "host2"}) EXPECT_EQ(ResultOf(Ask(snapshot, name)), Result::kYes);
+  for (const char* name : {"home", "host1"}) EXPECT_EQ(ResultOf(Ask(snapshot, name)), Result::kUnknown);
+}
+
+TEST(Placement, TwoSpellingsOfASiteWereNotJudgedTogether) {
+  for (const char* service : {"backup", "dns", "redis"}) {
+    const Snapshot snapshot =
+        PostgresOnTwoSites({Harmless(service, "site", "Cloud"), Harmless(service, "site", "cloud")});
+    EXPECT_THAT(Ask(snapshot, "cloud").gap, HasSubstr("takes Cloud and cloud for two sites"));
+  }
+}
+
+TEST(Placement, ABackupLocationWithAMachineStillNeedsASite) {
+  Snapshot snapshot =
+      PostgresOnTwoSites({Harmless("backup", "site", "cloud"), Harmless("backup", "part", "place copy")});
+  snapshot.forecasts.back().machine = "nas";
+  EXPECT_THAT(Ask(snapshot, "cloud").gap, HasSubstr("backup location copy of main may be at cloud"));
+}
+
 TEST(Placement, AStaleFolderMayBeAnywhere) {
   Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "part", "place disk")});
   snapshot.forecasts.back().stale = true;
