@@ -76,6 +76,13 @@ bool DeclaresMachines(const Snapshot& snapshot) {
   return std::ranges::any_of(snapshot.machine_lists, [](auto& list) { return !list.empty(); });
 }
 
+bool IsUndeclaredSite(const std::string& site, const Snapshot& snapshot) {
+  for (const MachineList& list : snapshot.machine_lists)
+    for (const DeclaredMachine& machine : list)
+      if (machine.site.empty() || AsciiLower(machine.site) == AsciiLower(site)) return false;
+  return !site.empty();
+}
+
 // Gaps are clauses without a full stop.
 std::string UnmatchedGap(const Snapshot& snapshot, std::string_view kind) {
   const auto entry = std::ranges::find(snapshot.unmatched, kind, &Unmatched::kind);
@@ -109,10 +116,12 @@ std::string MachineGap(const Snapshot& snapshot) {
   const auto is_empty = [](const MachineList& list) { return list.empty(); };
   const auto is_unplaced = [&](const ReportedForecast& forecast) {
     if (forecast.by != "machine" || forecast.stale || !forecast.machine_name.empty()) return false;
-    // An exporter with a list names such servers itself, except for a provider's bucket.
-    if (std::ranges::none_of(snapshot.machine_lists, is_empty) && forecast.service == "backup")
-      return std::ranges::count(snapshot.unmatched, forecast.gone, &Unmatched::name) > 0;
-    return DeclaresMachines(snapshot);
+    if (forecast.service != "backup" || std::ranges::any_of(snapshot.machine_lists, is_empty))
+      return DeclaresMachines(snapshot);
+    // A provider's bucket needs no machine. Its exporter names all other servers, but a peer does not pass that on.
+    const bool is_of_peer = forecast.exporter_host.empty();
+    if (is_of_peer) return !IsUndeclaredSite(forecast.site, snapshot);
+    return std::ranges::count(snapshot.unmatched, forecast.gone, &Unmatched::name) > 0;
   };
   for (const ReportedForecast& forecast : snapshot.forecasts)
     if (is_unplaced(forecast))

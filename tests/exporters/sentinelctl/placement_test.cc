@@ -133,6 +133,16 @@ TEST(Placement, TheFolderOfAPeerCounts) {
   for (const char* name : {"cloud", "host2"}) EXPECT_THAT(Ask(snapshot, name).gap, HasSubstr("name backup-status"));
 }
 
+TEST(Placement, APeersBackupServerNeedsAMachineUnlessItIsAtAProvider) {
+  for (const std::string site : {"", "Home", "s3"}) {
+    Snapshot snapshot = PostgresOnTwoSites({});
+    snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
+    snapshot.peer_forecasts = {Harmless("backup", "machine", "nas", site)};
+    AddServicesOfPeers(snapshot);
+    EXPECT_EQ(ResultOf(Ask(snapshot, "host1")), site == "s3" ? Result::kYes : Result::kUnknown) << site;
+  }
+}
+
 TEST(Placement, AProvidersBucketIsAtNoDeclaredSite) {
   Snapshot snapshot = PostgresOnTwoSites({Harmless("backup", "machine", "s3.example.org", "s3")});
   snapshot.machine_lists = {{{"host1", "home"}, {"host2", "cloud"}}};
