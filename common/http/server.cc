@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include <filesystem>
+#include <future>
 #include <set>
 #include <sstream>
 
@@ -164,7 +165,8 @@ void Serve(mg_connection* connection, const HttpServer::Handler& handler, KeepAl
   if (head) request.method = "GET";
   if (!stay) mg_disable_connection_keep_alive(connection);
   const absl::Status bug = Contain("serving a request", [&] {
-    HttpResponse response = handler(request);
+    // The threads of civetweb have stacks of only 100 KiB, and no option changes that.
+    HttpResponse response = std::async(std::launch::async, [&] { return handler(request); }).get();
     const bool gzip = AcceptsGzip(request.accept_encoding) && Compress(response);
     Write(connection, response, gzip, head, stay);
   });

@@ -30,10 +30,17 @@ Guarded<Gate>& TheGate() {
   return gate;
 }
 
+[[gnu::noinline]] HttpResponse UseMuchStack() {
+  volatile char frame[512 << 10];
+  for (volatile char& byte : frame) byte = 's';
+  return {200, "text/plain", std::string(1, frame[0])};
+}
+
 HttpResponse Handle(const HttpRequest& r) {
   if (r.method != "GET" && r.method != "POST") return {405, "text/plain", "", "Allow: GET, POST\r\n"};
   if (r.path == "/page") return {200, "text/plain", kPage};
   if (r.path == "/huge") return {200, "text/plain", std::string(64 << 20, 'h')};
+  if (r.path == "/deep") return UseMuchStack();
   if (r.path == "/missing") return {404, "text/plain", "missing\n"};
   if (r.path == "/held") {
     TheGate().Change([](Gate& g) { ++g.waiting; });
@@ -112,6 +119,8 @@ TEST_F(HttpServerTest, HandsTheRequestOver) {
   EXPECT_EQ(r.body, "GET|/a/b|text/plain|br|10");
   EXPECT_EQ(r.headers["Content-Type"], "text/plain");
 }
+
+TEST_F(HttpServerTest, AHandlerHasAnOrdinaryStack) { EXPECT_EQ(Ask(Connect(), "GET", "/deep").body, "s"); }
 
 TEST_F(HttpServerTest, KeepsOneConnectionForEveryKindOfReply) {
   Socket s = Connect();
