@@ -107,6 +107,12 @@ bool IsInfoFileSuperseded(const BackupOptions& options, const Sources& sources);
 // earlier cluster. It also removes the places in which an incremental backup lacks its parent.
 void MarkUnusableBackups(std::vector<Item>& items, const BackupOptions& options, const Sources& sources);
 
+// The answer is unknown as long as one of the places in `from`, or a file in it, has not been verified.
+Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot>& places, PlaceSet from);
+// Returns what remains after the loss of each backup location, and of each machine and site that has one.
+std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
+                                      const BackupSnapshot& snapshot);
+
 // Fills in the WAL chain, the recovery points, the failure scenarios and the retention. A file counts only if a place
 // holds it now, it has been read, and it is intact.
 void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,

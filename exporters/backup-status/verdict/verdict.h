@@ -20,6 +20,7 @@
 //   newest_run.cc groups the files of the newest run
 //   runs.cc       judges the last run and the schedule (schedule.h)
 //   recovery.cc   computes what could be restored, also with the WAL archive (wal_chain.h)
+//   locations.cc  computes what remains after the loss of a location, machine or site
 class Backup {
  public:
   using Evidence = BackupEvidence;
