@@ -41,6 +41,17 @@ TEST(WithoutAPlace, LosingTheLastValidCopyNeedsManualAction) {
   EXPECT_TRUE(w.Show(13.1).Is("backup_place_files", {{"place", "disk"}}, 2));
 }
 
+TEST(WithoutAPlace, RemainingBackupsAssumeThatTheirWalArchiveRemains) {
+  for (const std::string wal : {"", "wal: {directory: /wal}, "}) {
+    Watched w("backups: [{name: a, " + wal + "places: [{name: disk, directory: /a}, {name: copy, directory: /b}]}]");
+    for (const char* place : {"disk", "copy"}) w.List(1, place, {FileOf(0)});
+    ReadAll(w, 1);
+    const Forecast forecast = ForecastsOf(w.backup.Snapshot(HourNow(1)), HourNow(1)).at(0);
+    EXPECT_EQ(forecast.after, After::kWorks);
+    EXPECT_THAT(forecast.assumptions, testing::Contains(HasSubstr("WAL archive")).Times(wal.empty() ? 0 : 1));
+  }
+}
+
 TEST(WithoutAPlace, ADamagedOrUnlistedCopyDoesNotCount) {
   Watched w;
   w.List(13, "disk", {FileOf(12)});
