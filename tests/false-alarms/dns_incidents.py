@@ -16,7 +16,8 @@ from scene import Scene, setup
 QUICK_POLLS = {"dns": "5s", "fast": "5s", "slow": "10s", "drift": "10s"}
 DNSMASQ_PROBES = [{"name": "resolve", "query": "example.com", "mandatory": True},
                   {"name": "blocked", "query": "ads.example", "expect": "blocked", "mandatory": True}]
-RATE_LIMIT = [200, 60]
+# This is Pi-hole's default. The client and up to three exporters share one address, and must stay below it together.
+RATE_LIMIT = [1000, 60]
 
 
 @setup(pages="PiholesDown", up=0, served=False)
@@ -130,7 +131,7 @@ def dns_incident_router_rate_limited(scene: Scene) -> None:
     add_dnsmasq(router, ["server=" + pihole.address, "cache-size=0"])
     scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS},
                 resolving_client([router.address], interval_seconds=0.5))
-    send_queries(noisy, router.address, 0.02)
+    send_queries(noisy, router.address, 0.004)
 
 
 @setup(quiet="PiholeDegraded", up=1, cause="client_rate_limited")
@@ -141,7 +142,7 @@ def dns_healthy_noisy_client(scene: Scene) -> None:
     send_queries(quiet, pihole.address, 2)
     scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS},
                 resolving_client([pihole.address], interval_seconds=1))
-    send_queries(noisy, pihole.address, 0.02)
+    send_queries(noisy, pihole.address, 0.004)
 
 
 @setup(warns="PiholeNeedsAttention", up=1, cause="never_responded")
