@@ -37,7 +37,7 @@ TEST(Doubt, AFreeTargetIsWaitedForFiftyMilliseconds) {
                   deadline.Sleep();
                   return absl::DeadlineExceededError("hangs");
                 }))});
-  scraper.Scrape(Deadline::In(50ms), Format::kText);
+  ScrapeBrieflyUntilCalled(scraper, calls);
   ASSERT_TRUE(Eventually([&] { return scraper.States()[0].error == "hangs"; }));
   Duration took{};
   ASSERT_TRUE(Eventually([&] {  // it may still be busy with the scrape before

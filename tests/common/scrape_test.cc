@@ -50,10 +50,15 @@ TEST(Scrape, IsCompleteWhileOneOfThreeHangs) {
 
 TEST(Scrape, DoesNotWaitAgainForATargetThatDoesNotReturn) {
   Gate gate;
+  std::atomic<int> calls = 0;
   Scraper scraper;
-  auto hang = [&](const Deadline&, Samples&) { return gate.Wait(), absl::OkStatus(); };
+  auto hang = [&](const Deadline&, Samples&) {
+    ++calls;
+    gate.Wait();
+    return absl::OkStatus();
+  };
   scraper.Set({OneGroup("g", MakeTarget("a", Answers(1)), MakeTarget("b", hang))});
-  scraper.Scrape(Deadline::In(100ms), Format::kText);
+  ScrapeBrieflyUntilCalled(scraper, calls);
   Instant begin = Clock::now();
   std::string page = scraper.Scrape(Deadline::In(kLong), Format::kText);
   EXPECT_LT(Clock::now() - begin, 4s);
@@ -78,7 +83,7 @@ TEST(Scrape, ALateAnswerIsInNoLaterPage) {
     out.Add(kValue, {call == 1 ? "old" : "x"}, call);
     return absl::OkStatus();
   }))});
-  std::string first = scraper.Scrape(Deadline::In(50ms), Format::kText);
+  std::string first = ScrapeBrieflyUntilCalled(scraper, calls);
   EXPECT_EQ(first.find("test_scrape_value"), first.npos);
   gate.Open();
   std::string second = scraper.Scrape(Deadline::In(kLong), Format::kText);

@@ -1,9 +1,12 @@
 #pragma once
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
+
+#include <gtest/gtest.h>
 
 #include "common/guarded.h"
 #include "common/scrape/scrape.h"
@@ -79,4 +82,14 @@ inline std::string ValueOf(const std::string& page, const std::string& series) {
   auto all = Series(page);
   auto found = all.find(series);
   return found == all.end() ? "absent" : found->second;
+}
+
+// Returns the last page. A scrape that expires before the target's thread runs does not call the target at all.
+inline std::string ScrapeBrieflyUntilCalled(Scraper& scraper, const std::atomic<int>& calls) {
+  std::string page;
+  EXPECT_TRUE(Eventually([&] {
+    page = scraper.Scrape(Deadline::In(std::chrono::milliseconds(50)), Format::kText);
+    return calls > 0;
+  }));
+  return page;
 }
