@@ -98,9 +98,9 @@ class PathEye : public Collector {
   bool ReplaceBySiteNames(std::vector<std::string>& addresses, const Deadline& deadline);
   std::optional<SharedEndpoint::Response> RequestAt(const std::string& address, bool regular, const Deadline& deadline);
   CheckResult ClassifyForeign(const std::string& address, CheckResult result);
-  std::optional<CheckResult> RequestSite(const std::string& site, const DnsResult& dns, Instant& begin,
+  std::optional<CheckResult> RequestSite(const std::string& site, const DnsResult& dns, ::Look& times,
                                          const Deadline& deadline);
-  std::optional<CheckResult> RequestAsClient(const PathLook& look, Instant& begin, const Deadline& deadline);
+  std::optional<CheckResult> RequestAsClient(const PathLook& look, ::Look& times, const Deadline& deadline);
   void CheckForeignAddresses(const PathLook& look, const Deadline& deadline);
   Instant NextPoll(const DnsResult& dns, Instant begin) const;
 

@@ -127,8 +127,8 @@ std::optional<SharedEndpoint::Response> PathEye::RequestAt(const std::string& ad
 }
 
 // Clients try a site's addresses in turn, so they are served if one works. The site's own check reports the others.
-// If another eye sent the request earlier, `begin` moves back to that time.
-std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const DnsResult& dns, Instant& begin,
+// `times` grows to include each request, which another eye may have sent earlier.
+std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const DnsResult& dns, ::Look& times,
                                                 const Deadline& deadline) {
   std::optional<CheckResult> result;
   bool regular = true;
@@ -138,7 +138,8 @@ std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const D
     if ((!is_first && !may_try_more) || SiteAt(address, sites_) != site) continue;
     auto response = RequestAt(address, std::exchange(regular, false), deadline);
     if (!response) continue;
-    begin = std::min(begin, response->begin);
+    times.begin = std::min(times.begin, response->begin);
+    times.end = std::max(times.end, response->end);
     if (!result || response->result.outcome() != PollOutcome::kLocalError) result = std::move(response->result);
     if (result->passed()) break;
   }
@@ -146,7 +147,7 @@ std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const D
 }
 
 // If DNS returns several sites, each receives a share of the clients, so each is requested.
-std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, Instant& begin, const Deadline& deadline) {
+std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, ::Look& times, const Deadline& deadline) {
   endpoint_.reset();
   if (look.dns.addresses.empty()) return ResultWithoutRequest(look.dns.reason, look.dns.detail);
   std::set<std::string> requested;
@@ -155,7 +156,7 @@ std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, Instan
     const std::string site = SiteAt(address, sites_);
     const bool foreign_beside_site = site.empty() && look.destination != kForeignAddress;
     if (foreign_beside_site || !requested.insert(site).second) continue;
-    std::optional<CheckResult> result = RequestSite(site, look.dns, begin, deadline);
+    std::optional<CheckResult> result = RequestSite(site, look.dns, times, deadline);
     if (!result || !worst || SeverityOf(*result) > SeverityOf(*worst)) worst = std::move(result);
     if (!worst) break;  // The site has not responded yet.
   }
@@ -189,17 +190,18 @@ Instant PathEye::NextPoll(const DnsResult& dns, Instant begin) const {
 Next PathEye::Look(const Deadline& due) {
   const std::string eye = "path " + resolver_;
   const auto [called, deadline] = BeginPoll(*board_, eye, due);
-  Instant begin = called;
   PathLook look{resolver_, Resolve(deadline), "", std::nullopt};
   look.destination = DestinationOf(look.dns, sites_);
-  if (has_clients_) look.http = RequestAsClient(look, begin, deadline);
+  ::Look times{eye, called, Clock::now()};
+  if (has_clients_) look.http = RequestAsClient(look, times, deadline);
+  if (!look.http) times.end = Clock::now();
 
   Next next{.status = {}, .at = NextPoll(look.dns, called), .tried = !has_clients_ || look.http};
   if (look.http)
     next.status = look.http->ToStatus();
   else if (!look.dns.responded)
     next.status = absl::DeadlineExceededError(look.dns.detail);
-  board_->Post({{eye, begin, Clock::now()}, look});
+  board_->Post({times, look});
   // These come last, so that they cannot delay the result for the site.
   if (look.dns.conclusive()) CheckForeignAddresses(look, deadline);
   return next;

@@ -35,7 +35,8 @@ Duration SharedEndpoint::RetryInterval(const State& state) const {
 
 std::optional<Instant> SharedEndpoint::RetryAt(const State& state) const {
   if (!state.failing_since) return std::nullopt;
-  return state.connection.waits() ? state.last->end : state.sent + RetryInterval(state);
+  // While a request is in flight, the eyes wait for it in Poll(), so that all learn its result at once.
+  return state.busy || state.connection.waits() ? state.last->end : state.sent + RetryInterval(state);
 }
 
 std::optional<Instant> SharedEndpoint::RetryAt() {

@@ -101,6 +101,28 @@ TEST(PathEye, RequestsEverySiteThatDnsReturns) {
   }
 }
 
+// Otherwise the look would overlap the next request, whose failure the verdict then takes for the same one.
+TEST(PathEye, EndsItsLookWithTheResponse) {
+  Peer server(Responds(HttpResponse(503)));
+  DnsPeer dns([&](const std::string& query, int) {
+    ::Reply reply;
+    if (QuestionBytes(query).ends_with(U16(1) + U16(1))) reply.answers = {Record(Pointer(12), DnsType::kA, 60, kHere)};
+    return std::vector<std::string>{ReplyTo(query, reply)};
+  });
+  HttpCheck http;
+  http.url = "http://shop.example:" + std::to_string(server.port()) + "/";
+  const CheckOptions check{"public", http, 1h, 40s};
+  auto board = std::make_shared<RecordingBoard>();
+  PathEye eye(board, "office", dns.server(), true, check, {{"home", {"127.0.0.1"}}}, {});
+
+  eye.Look(Deadline::In(100s));
+
+  const auto response = SharedEndpointFor(AtAddress(check, "127.0.0.1"), {})->Poll("site", Deadline::In(20s));
+  ASSERT_TRUE(response);
+  EXPECT_EQ(server.connections(), 1);
+  EXPECT_EQ(board->posted.at(0).end, response->end);
+}
+
 // A forgotten old server still receives a share of the clients.
 TEST(PathEye, ChecksAForeignAddressThatIsReturnedWithASite) {
   ForeignAddressLook foreign;

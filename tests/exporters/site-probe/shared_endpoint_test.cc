@@ -66,9 +66,11 @@ TEST(SharedEndpoint, SharesAFailureWhileTheNextRequestIsInFlight) {
   auto second = std::async(std::launch::async, [&] { return Ask(endpoint, "a"); });
   began.wait_for(20s);
   const auto shared = endpoint.Poll("b", Deadline::In(0s));
+  const auto retry_at = endpoint.RetryAt();
   over.set_value();
   ASSERT_TRUE(shared);
   EXPECT_EQ(shared->end, first->end);
+  EXPECT_EQ(retry_at, first->end) << "an eye that paused now would learn of a recovery late";
   EXPECT_GT(second.get()->end, first->end);
 }
 
