@@ -44,14 +44,11 @@ groups:
             unless on (namespace, env, environment, team) ha_active{service="site",scope="all",exported_service=""} == 1
           )
 
-      # Whether a site that is up is the active one. Its last value separates a standby's outage from an earlier one. An
-      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - record: site:active_while_up
+      # Its last value separates a standby's outage from an earlier one, during which the site was active. An exporter inside
+      # a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - record: site:up_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, target_site) (
-            label_replace(ha_active{service="site",scope="all",exported_service=""}, "target_site", "$1", "holder", "(.+)")
-          )
-          and (
+          (
             (
               max by (namespace, env, environment, team, target_site) (
                 label_replace(
@@ -68,15 +65,19 @@ groups:
               )
             ) == 1
           )
+          * time()
 
       # The site to which users were sent when it failed, until it is up again, even after a failover. If the active site is
-      # unknown, the preferred site counts.
+      # unknown, the preferred site counts. The value is the time of the evaluation.
       - record: site:active_down:fresh
         expr: >-
-          (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+          ((site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0) + time()
           and on (namespace, env, environment, team, target_site) (
             (site:active:fresh and time() - timestamp(site:active:fresh) < 90)
-            or (last_over_time(site:active_down:fresh[3m]) unless last_over_time(site:active_while_up[3m]) == 0)
+            or (
+              last_over_time(site:active_down:fresh[3m])
+              unless last_over_time(site:up_timestamp_seconds[3m]) > last_over_time(site:active_down:fresh[3m])
+            )
             or (
               site_info{role="preferred"}
               unless on (namespace, env, environment, team) (

@@ -97,21 +97,20 @@ RULES: list[Rule] = [
               "target_site", "$1", "scope", "(.+)"))"""),
     define("site:down", "site:up:fresh == 0"),
     record(
-        "site:active_while_up",
-        why="Whether a site that is up is the active one. Its last value separates a standby's outage from an earlier one.",
-        expr="""
-            max by (target_site) (label_replace(ha_active{service="site",scope="all"}, "target_site", "$1", "holder", "(.+)"))
-            and on (target_site) site:up == 1"""),
+        "site:up_timestamp_seconds",
+        why="Its last value separates a standby's outage from an earlier one, during which the site was active.",
+        expr="(site:up == 1) * time()"),
     record(
         "site:active_down:fresh",
         why="""
             The site to which users were sent when it failed, until it is up again, even after a failover. If the active
-            site is unknown, the preferred site counts.""",
+            site is unknown, the preferred site counts. The value is the time of the evaluation.""",
         expr="""
-            site:down
+            site:down + time()
             and on (target_site) (
               site:active:fresh
-              or last_over_time(site:active_down:fresh[3m]) unless on (target_site) last_over_time(site:active_while_up[3m]) == 0
+              or last_over_time(site:active_down:fresh[3m])
+                unless last_over_time(site:up_timestamp_seconds[3m]) > last_over_time(site:active_down:fresh[3m])
               or site_info{role="preferred"} unless on () site:active:fresh
             )"""),
     record(

@@ -104,6 +104,18 @@ tests:
     promql_expr_test:
       - {eval_time: 5m, expr: 'max_over_time(ALERTS{alertname="SiteDown"}[5m])'}
 
+  - name: "SiteDown: after a restart of home, users are moved and home is rebooted between the same two scrapes"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds', values: 15x20}
+      - {series: 'ha_active{service="site",scope="all",holder="home"}', values: 1x8 0x12}
+      - {series: 'ha_active{service="site",scope="all",holder="cloud"}', values: 0x8 1x12}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x20}
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 1x3 0 1x3 0x5 1x6}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home"}', values: _x4 5 stale _x3 5+15x5 stale}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'max_over_time(ALERTS{alertname="SiteDown"}[5m])'}
+
   - name: "SiteDown: the site returns errors while a database is upgraded, has been off for a day, or keeps restarting"
     interval: 15s
     input_series:

@@ -869,6 +869,7 @@
    old: "label_replace(max(site_down_objective_seconds) unless", new: "label_replace(0 * max(site_down_objective_seconds) unless"}
 - {rule: "site:active_down:fresh", alert: SiteDown, name: a failover ends it,
    old: "or last_over_time(site:active_down:fresh[3m])", new: ""}
+- {rule: "site:up_timestamp_seconds", alert: SiteDown, name: an earlier outage counts, old: "* time()", new: "* 0"}
 - {rule: "site:active_down:fresh", alert: SiteDown, name: also of a standby, old: "site:active:fresh or", new: "site:up:fresh or"}
 - {rule: "site:patience_seconds", alert: SiteDown, name: a site that answers counts as lost,
    old: "\"yes\"", new: "\"no\""}
