@@ -44,7 +44,7 @@ def in_network(function: Callable[..., T], *arguments: Any, build: str, logs: st
     """
     shutil.rmtree(logs, ignore_errors=True)
     os.makedirs(logs)
-    command = [*ISOLATED, "env", "PYTHONPATH=" + ":".join(sys.path), sys.executable, "-B", "-u", "-m", __name__, build, logs]
+    command = [*ISOLATED, "env", "PYTHONPATH=" + ":".join(sys.path), sys.executable, "-BPu", "-m", __name__, build, logs]
     with open(logs + "/trial.log", "w+", encoding="utf-8") as log:
         try:
             # The scheduler shares the CPU among sessions, so a trial that is starting does not starve the others.
