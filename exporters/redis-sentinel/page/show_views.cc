@@ -23,10 +23,10 @@ const MetricTable<MonitoredMaster, 2> kMonitoredMaster(
          "creates a new one.",
          &MonitoredMaster::config_epoch},
     });
-const Metric kDown("redis_sentinel_view_master_down", Type::kGauge,
-                   "Whether this Sentinel considers the master down: subjective (in its own view), objective (a "
-                   "quorum agrees), disconnected (it has no connection to the master).",
-                   "sentinel", "master_name", "kind");
+const Metric kViewMasterDown("redis_sentinel_view_master_down", Type::kGauge,
+                             "Whether this Sentinel considers the master down: subjective (in its own view), "
+                             "objective (a quorum agrees), disconnected (it has no connection to the master).",
+                             "sentinel", "master_name", "kind");
 const Metric kLastOk("redis_sentinel_view_master_last_ok_timestamp_seconds", Type::kGauge,
                      "When this Sentinel last received a valid response to PING from the master.", "sentinel",
                      "master_name");
@@ -68,9 +68,9 @@ void ExportEachView(const std::string& master_name, const SentinelViews& views, 
     const std::string& sentinel = view->sentinel;
     const MonitoredMaster& m = view->reported.master;
     kMonitoredMaster.Add(out, {sentinel, master_name}, m);
-    out.Add(kDown, {sentinel, master_name, "subjective"}, m.flags.s_down);
-    out.Add(kDown, {sentinel, master_name, "objective"}, m.flags.o_down);
-    out.Add(kDown, {sentinel, master_name, "disconnected"}, m.flags.disconnected);
+    out.Add(kViewMasterDown, {sentinel, master_name, "subjective"}, m.flags.s_down);
+    out.Add(kViewMasterDown, {sentinel, master_name, "objective"}, m.flags.o_down);
+    out.Add(kViewMasterDown, {sentinel, master_name, "disconnected"}, m.flags.disconnected);
     out.Add(kLastOk, {sentinel, master_name}, now.Unix(view->begin - m.last_ok_ping));
     out.AddState(kStep, {sentinel, master_name, ""}, kFailoverStates, m.failover_state);
     for (auto& replica : view->reported.replicas)
