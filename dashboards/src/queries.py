@@ -17,10 +17,14 @@ OURS = 'alertname=~"$alerts", component=~"postgres|redis|dns|backup|site|node"'
 ROWS = 4  # A panel that shows several kinds of service has this many rows for each kind.
 
 
+def _is_fresh(series: str) -> str:
+    return f"time() - timestamp({series}) < 90"
+
+
 def fresh(series: str) -> str:
     """Drops samples older than 90 s, as the alert rules do. When a federated site is lost, its last samples would
     otherwise remain for 5 minutes."""
-    return f"({series} and time() - timestamp({series}) < 90)"
+    return f"({series} and {_is_fresh(series)})"
 
 
 def ago(series: str) -> str:
@@ -89,7 +93,7 @@ def active(match: str) -> str:
     series = f"ha_active{{{match}}}"
     changed = once(f"true_time(ha_last_failover_timestamp_seconds{{{match}}})", "service, scope")
     later = f"{series} and timestamp({series}) >= on (service, scope) group_left () {changed}"
-    return f"({later} or on (service, scope) {series}) and time() - timestamp({series}) < 90"
+    return f"({later} or on (service, scope) {series}) and {_is_fresh(series)}"
 
 
 def split_brain(match: str) -> str:
@@ -181,18 +185,20 @@ def without_leader(match: str) -> str:
     by = "service, scope"
 
     def then(after: str) -> str:
-        return fresh(f'ha_without{{{match}, by!="machine", after=~"{after}"}}')
+        return f'ha_without{{{match}, by!="machine", after=~"{after}"}}'
 
     outcomes = f'{then("takes_over|works")} * 3 or {then("by_hand")} * 2 or {then("down")} or {then("unknown")} * -1'
-    return f"""({once(outcomes, f"{by}, gone")}
+    is_fresh = _is_fresh(f"ha_without{{{match}}}")
+    return f"""({once(f"({outcomes}) and {is_fresh}", f"{by}, gone")}
       and on ({by}, gone) {_takes_leader(match)} and on ({by}) {_up(match, by)} == 1)"""
 
 
 def lost_without_leader(match: str) -> str:
     """Returns the seconds of writes that such a failure would lose, or -2 if a failover is possible but its loss is unknown."""
-    by, follows = "service, scope, gone", without_leader(match)
+    by = "service, scope, gone"
     lost = fresh(f'ha_without_lost_seconds{{{match}, by!="machine"}}')
-    return f"(max by ({by}) ({lost}) and on ({by}) {follows} > 1 or ({follows} > 1) * 0 - 2)"
+    unknown = f"{once(f'ha_without{{{match}}}', by)} * 0 - 2"
+    return f"(({once(lost, by)} or {unknown}) and on ({by}) {without_leader(match)} > 1)"
 
 
 def nothing_to_say(match: str) -> str:

@@ -55,6 +55,7 @@ FAULTS = {
     "a metric that was renamed": ("Service status", edit("ha_service_up", "ha_service_ok"), "no exporter has"),
     "a missing bracket": ("Service status", edit("count(", "count "), "parse error"),
     "a variable that is not defined": ("Replication lag", edit("$scope", "$cluster"), "is not defined"),
+    "too much for a ConfigMap": ("Service status", put(["description"], "<" * 44000), "too large for kubectl apply"),
     "a missing description": ("Service status", put(["description"], ""), "no description"),
     "a runbook that is not there": ("Service status", put(["description"], "Open the runbook of SiteGone."), "no runbook"),
     "no word for no data": ("Service status", put(["fieldConfig", "defaults", "noValue"], ""), "no word for no data"),

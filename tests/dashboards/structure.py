@@ -165,6 +165,15 @@ def link_faults(board):
             yield f"the links {link['title']} drop the variables or the time range"
 
 
+def size_faults(board):
+    """`kubectl apply` copies the chart's ConfigMap into an annotation, as JSON in which <, > and & are escaped too."""
+    limit_bytes = 255 * 1024  # This leaves 1 KiB for the metadata.
+    text = json.dumps(json.dumps(board, separators=(",", ":")))
+    size_bytes = len(re.sub("[<>&]", lambda found: f"\\u{ord(found[0]):04x}", text))
+    if size_bytes > limit_bytes:
+        yield f"it is {size_bytes - limit_bytes} bytes too large for kubectl apply"
+
+
 def provisioning_faults(sources, providers):
     """Reports what the files in dashboards/provisioning would change in an existing Grafana. Grafana identifies data
     sources by their name, and dashboard folders by the name of the provider."""
@@ -192,7 +201,7 @@ def faults(board):
     for place, text in asked.items():
         if unknown := metrics_of(flat(text.rpartition(",")[0] if place in variables else text)) - OTHERS - metrics.keys():
             yield f"{name}: {place}: no exporter has {unknown.pop()}"
-    for fault in (*variable_faults(board["templating"]["list"]), *link_faults(board)):
+    for fault in (*variable_faults(board["templating"]["list"]), *link_faults(board), *size_faults(board)):
         yield f"{name}: {fault}"
     for missing in {"datasource", "scope", *KEPT_LABELS} - variables:
         yield f"{name}: it lacks the variable {missing}"
