@@ -1,8 +1,8 @@
 """The Component Health dashboard shows each component in detail, including the monitoring itself."""
 from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Column, Json, Query, dashboard,
                      graph, limits, row, table, timeline, words)
-from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, now_or_unknown, once, pace, pihole_states,
-                     watched)
+from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, named, now_or_unknown, once, pace,
+                     pihole_states, watched)
 from server_load import server_load
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
 
@@ -169,9 +169,8 @@ def successors() -> list[Json]:
         table("Differences from the active server", """Each setting in which a possible successor differs, with both values and
               the worst first. BREAKING: the failover would fail, so make them equal. UNKNOWN: check whether it matters, then
               make them equal or list it under accept_differences. The rows of an exporter that is down disappear.""", (24, 5),
-              [Query(once(f'label_join({by_effect}, "id", " ", "service", "scope")',
-                          "id, successor, setting, active_value, successor_value"))],
-              [Column("id", "Service"), Column("successor", "Successor"), Column("setting", "Setting"),
+              [Query(once(named(by_effect), "what, successor, setting, active_value, successor_value"))],
+              [Column("what", "Service"), Column("successor", "Successor"), Column("setting", "Setting"),
                Column("active_value", "Active server"), Column("successor_value", "Successor's value"),
                Column("Value", "Effect", mappings=words({"2": ("BREAKING", RED), "1": ("UNKNOWN", UNKNOWN), "0": ("accepted", CALM)}))],
               "none reported", sort="-Effect, Service, Setting"),

@@ -2,7 +2,7 @@
 from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, bars, dashboard, limits,
                      row, table, timeline, words)
 from budget import this_month
-from queries import DNS_ROUTES, SCOPE, active, changes, downtime, fresh, history, longest_outage, notable, once, works
+from queries import DNS_ROUTES, SCOPE, active, changes, downtime, fresh, history, longest_outage, named, notable, once, works
 from shared import ANNOTATIONS, HISTORY, LINKS, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
 # These match whole services as users see them, not a single Pi-hole or a single site.
@@ -16,12 +16,8 @@ LED = words({"1": ("leader", LEADS)})
 
 
 def what(series: str) -> str:
-    """Adds the label `what`, which names service and scope as HA Overview does."""
-    named = f'label_join({series}, "what", " ", "service", "scope")'
-    for label, name in (("postgres (.+)", "PostgreSQL $1"), ("postgres_clients (.+)", "Application of PostgreSQL $1"),
-                        ("redis (.+)", "Redis $1"), ("site all", "Users"), ("dns all", "DNS")):
-        named = f'label_replace({named}, "what", "{name}", "what", "{label}")'
-    return f"max by (what) ({named})"
+    """Returns one series for each service, with its name in the label `what`."""
+    return once(named(series), "what")
 
 
 def costs() -> list[Json]:

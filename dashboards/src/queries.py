@@ -300,6 +300,15 @@ def called(series: str, word: str, label: str) -> str:
     return f'label_replace({series}, "what", "{word} $1", "{label}", "(.+)")'
 
 
+def named(series: str) -> str:
+    """Adds the label `what` with the display name that follows from the labels `service` and `scope`."""
+    series = f'label_join({series}, "what", " ", "service", "scope")'
+    for label, name in (("postgres (.+)", "PostgreSQL $1"), ("postgres_clients (.+)", "Application of PostgreSQL $1"),
+                        ("redis (.+)", "Redis $1"), ("site all", "Users"), ("dns all", "DNS"), ("dns_route (.+)", "DNS route $1")):
+        series = f'label_replace({series}, "what", "{name}", "what", "{label}")'
+    return series
+
+
 def firing(match: str) -> str:
     return fresh(f'ALERTS{{alertstate="firing", {OURS}, {match}}}')
 

@@ -1,6 +1,6 @@
 """Definitions that the three dashboards share: value mappings for states, links, variables and annotations."""
 from grafana import (BROKEN, CALM, EVENT, ORANGE, RED, UNKNOWN, WORKS, YELLOW, Json, annotation, limits, link, setting, words)
-from queries import change_times
+from queries import change_times, named
 
 # alerts/links.yml defines where the runbooks are published.
 RUNBOOKS = "${runbooks}runbooks"
@@ -23,7 +23,7 @@ PIHOLE = words({
 
 # boards.py adds the variables that depend on the settings.
 VARIABLES = [setting("runbooks", "label_values(sentinel:links, runbooks)")]
-ANNOTATIONS = [annotation("Failovers", ORANGE, change_times(), "{{service}} {{scope}}", "{{kind}} from {{from}} to {{to}}")]
+ANNOTATIONS = [annotation("Failovers", ORANGE, named(change_times()), "{{what}}", "{{kind}} from {{from}} to {{to}}")]
 LINKS: list[Json] = [
     {"title": "Sentinel", "type": "dashboards", "tags": ["sentinel-exporters"], "asDropdown": False,
      "includeVars": True, "keepTime": True, "targetBlank": False, "icon": "external link", "tooltip": "", "url": ""},

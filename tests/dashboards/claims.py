@@ -141,8 +141,10 @@ FAILOVER = {
         has("", "dead routes", "* 11:10:00 | DNS route | vip | ns1 | ns2 | failover<orange> | ..."),
         has("Unobserved", "late in the evening", f"* | Redis | sessions | {R3} | {R1} | unobserved<purple> | - | *")],
     "Failovers": [
-        only("", REDIS_FAILED_OVER, "12:21:20 | postgres billing | failover from ada to bob", f"12:40:04 | redis sessions | failover from {R1} to {R2}"),
+        only("", REDIS_FAILED_OVER, "12:21:20 | PostgreSQL billing | failover from ada to bob", f"12:40:04 | Redis sessions | failover from {R1} to {R2}"),
         only("", "fresh failover", "11:10:00 | * | failover from cleo to ada", "12:09:40 | * | failover from ada to bob"),
+        has("", MOVED, "* | Users | failover from north to south"),
+        has("", "dead routes", "11:10:00 | DNS route vip | failover from ns1 to ns2"),
         only("", "old failovers", "10:10:00 | * | switchover from bob to ada")],
     "PostgreSQL: phases of the last failover": [
         only("Detect: / Elect: / Promote: / Route:", FAILED_OVER, "billing: detect | 1.22 min*", "billing: elect | 500 ms*",
@@ -197,11 +199,11 @@ COMPONENT_HEALTH = {
     "PostgreSQL blocked time": [has("For how much of the last three minutes", HIDDEN, "billing | 40 s"), has("", WELL, "billing | 0 s")],
     "Differences from the active server": [
         only("with both values and the worst first / BREAKING / UNKNOWN", HIDDEN,
-             "postgres billing | cleo | ssl | on | off | BREAKING<red>",
-             "dns all | ns2 | dns.listeningMode | ALL | LOCAL | UNKNOWN<purple>",
-             f"redis sessions | {R2} | version | 7.10 | 7.0 | UNKNOWN<purple>",
-             "postgres billing | bob | work_mem | 4096 | 01024 | accepted"),
-        only("", HIDDEN, "dns all | ...", "redis sessions | ...", chosen={"scope": ["sessions"]}),
+             "PostgreSQL billing | cleo | ssl | on | off | BREAKING<red>",
+             "DNS | ns2 | dns.listeningMode | ALL | LOCAL | UNKNOWN<purple>",
+             f"Redis sessions | {R2} | version | 7.10 | 7.0 | UNKNOWN<purple>",
+             "PostgreSQL billing | bob | work_mem | 4096 | 01024 | accepted"),
+        only("", HIDDEN, "DNS | ...", "Redis sessions | ...", chosen={"scope": ["sessions"]}),
         only("an exporter that is down", HIDDEN, chosen={"namespace": ["dead"]})],
     "Redis Sentinel": [
         only("Sentinels that respond / Without a replica", FAULTS, "sessions | 3 | 0<red> | 1"),
