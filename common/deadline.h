@@ -13,10 +13,12 @@ struct Clock {
   using period = duration::period;
   using time_point = std::chrono::time_point<Clock>;
   static constexpr bool is_steady = true;
+  // Instant() stands for "never". It must be longer ago than any polling interval, also just after a boot.
+  static constexpr time_point kBoot{std::chrono::days(400)};
   static time_point now() noexcept {
     timespec t{};
     clock_gettime(CLOCK_BOOTTIME, &t);
-    return time_point(std::chrono::seconds(t.tv_sec) + duration(t.tv_nsec));
+    return kBoot + std::chrono::seconds(t.tv_sec) + duration(t.tv_nsec);
   }
 };
 using Instant = Clock::time_point;

@@ -128,7 +128,7 @@ void ShowProcess(Samples& out) {
     out.Add(kVirtual, field(23));
     out.Add(kResident, field(24) * static_cast<double>(sysconf(_SC_PAGESIZE)));
     // Since boot; /proc/stat, which knows when that was, is hidden from a hardened service.
-    static const double start = Now::Read().Unix(Instant() + FromSeconds(field(22) / ticks));
+    static const double start = Now::Read().Unix(Clock::kBoot + FromSeconds(field(22) / ticks));
     out.Add(kStart, start);
     out.Add(kExporterStart, start);  // Alert rules read this one, because no other job has it.
   }

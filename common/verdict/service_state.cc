@@ -125,7 +125,7 @@ const std::string& BootId() {
   return id;
 }
 
-double BootSeconds(const Now& now) { return Seconds(now.at.time_since_epoch()); }
+double BootSeconds(const Now& now) { return Seconds(now.at - Clock::kBoot); }
 
 // Seconds since it was saved; absent when the wall clock has to tell and went back.
 std::optional<double> Age(JsonView file, const Now& now) {

@@ -136,6 +136,13 @@ TEST(Facts, WithinOneBootTheWallClockDoesNotMatter) {
   EXPECT_TRUE(after.open_outage());
 }
 
+// After an upgrade without a reboot, the age of the previous version's file follows from this number.
+TEST(Facts, TheTimeOfSavingCountsFromTheBoot) {
+  const auto saved = ParseState(StateFile({}, {Clock::kBoot + std::chrono::seconds(160), 1e9}));
+  ASSERT_TRUE(saved.ok());
+  EXPECT_EQ(saved->view()["saved_boot_seconds"].Number(), 160);
+}
+
 TEST(Facts, AfterAnotherBootTheWallClockTells) {
   std::string facts = Replace(OpenFacts(), BootId(), "another-boot");
   Now soon{At(5), 1e9 + 200}, late{At(5), 1e9 + 160 + 601}, back{At(5), 1e9 + 159};
