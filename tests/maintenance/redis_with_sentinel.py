@@ -5,7 +5,7 @@ from typing import Any, Iterator
 from rig.certificates import Authority
 from rig.client import Client
 from rig.machines import Machine
-from rig.redis import NAME, NODE_PORT, SENTINEL_PORT, RedisDeployment, Settings
+from rig.redis import NAME, NODE_PORT, SENTINEL_PORT, RedisDeployment, Settings, are_seen_as_replicas
 from service import CLIENT_INTERVAL_S, Outage, Service, frozen, killed, on, stopped, switched_off, wait
 
 SENTINEL_RIGHTS = ("+ping +info +sentinel|masters +sentinel|replicas +sentinel|sentinels +sentinel|ckquorum "
@@ -78,6 +78,8 @@ class RedisWithSentinel(Service):
         for _ in range(self.chance.randint(2, 4)):
             master = self._master()
             sentinel = self.chance.choice(self.redis.sentinels)
+            wait("the Sentinels know the roles", lambda: all(
+                are_seen_as_replicas(self.redis.ask_sentinel(each, "REPLICAS", NAME)) for each in self.redis.sentinels))
             self.redis.ask(master, "CONFIG", "SET", "min-replicas-to-write", len(self.redis.nodes) - 1)
             wait("the switchover begins", lambda: self.redis.ask_sentinel(sentinel, "FAILOVER", NAME))
             wait("the old master follows", lambda: self.redis.ask(master, "ROLE")[0] == "slave")

@@ -54,6 +54,11 @@ def as_dict(reply: Sequence[str]) -> dict[str, str]:
     return dict(zip(reply[::2], reply[1::2]))
 
 
+def are_seen_as_replicas(replicas: Sequence[Any]) -> bool:
+    """Takes the reply to SENTINEL REPLICAS. A Sentinel notices a demotion up to 10 s late, and until then reverts a promotion."""
+    return all(as_dict(replica)["role-reported"] == "slave" for replica in replicas)
+
+
 def add_redis(machine: Host, *lines: str, program: str = "redis-server", config_file: bool = True, service: str = "redis") -> None:
     """Starts a node, or restarts it with these lines."""
     lines = ("protected-mode no", *lines)

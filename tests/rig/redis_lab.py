@@ -9,7 +9,7 @@ from typing import Any, Optional
 from . import ROOT
 from .certificates import Authority, Certificate
 from .lab import Lab, Server, wait
-from .redis import add_redis, add_sentinel, as_dict, listening_lines, monitor_lines
+from .redis import add_redis, add_sentinel, are_seen_as_replicas, as_dict, listening_lines, monitor_lines
 from .redis_client import Connection
 
 MASTER_NAME = "mymaster"
@@ -197,4 +197,5 @@ class RedisLab(Lab):
     def _could_fail_over(self, sentinel: str) -> bool:
         view = as_dict(self.ask(sentinel, "SENTINEL", "MASTER", MASTER_NAME))
         return (view["flags"] == "master" and view["num-slaves"] == "2"
+                and are_seen_as_replicas(self.ask(sentinel, "SENTINEL", "REPLICAS", MASTER_NAME))
                 and self.ask(sentinel, "SENTINEL", "CKQUORUM", MASTER_NAME).startswith("OK 3 usable"))
