@@ -19,6 +19,7 @@ class Expected:
     says: str = ""  # Text that the annotations of an expected alert must contain.
     up: Union[int, None, str] = ANY  # ha_service_up at the end: 1, 0, or None for unknown.
     served: bool = True  # Whether the client, if there is one, is served at the end.
+    follows: str = ""  # The steps that the operator of Scene.obey must have carried out. Any other step is wrong.
 
 
 @dataclass(frozen=True)
@@ -49,6 +50,17 @@ class Status:
 
 
 @dataclass
+class Obedience:
+    """What an operator did who followed the advice, and what came of it."""
+    given: dict[str, str] = field(default_factory=dict)  # The words that gave each step.
+    done: set[str] = field(default_factory=set)
+    errors: set[str] = field(default_factory=set)
+    most_leaders: int = 0
+    stated_loss_seconds: float = 0
+    lost_seconds: float = 0  # Of confirmed writes.
+
+
+@dataclass
 class Seen:
     alerts: list[Alert] = field(default_factory=list)  # Those that are pending or firing.
     paged: set[str] = field(default_factory=set)  # The P0 and P1 alerts that have fired at any time.
@@ -60,6 +72,18 @@ class Seen:
     would_survive: bool = True  # The status page has no doubt about the next failure.
     restarted: Optional[Status] = None  # Of an exporter that was killed before the fault, and has returned with its state.
     newcomer: Optional[Status] = None  # Of an exporter that started during the fault, without state.
+    obedience: Obedience = field(default_factory=Obedience)
+
+
+def harm_of_advice(steps: set[str], obedience: Obedience) -> list[str]:
+    found = [f'WRONG STEP: {name} ("{words}")' for name, words in obedience.given.items() if name not in steps]
+    found += ["STEP NOT DONE: " + name for name in sorted(steps - obedience.done)]
+    found += ["STEP FAILED: " + error for error in sorted(obedience.errors)]
+    if obedience.most_leaders > 1:
+        found.append("SECOND LEADER")
+    if obedience.lost_seconds > obedience.stated_loss_seconds:
+        found.append(f"LOST {obedience.lost_seconds:g} s OF WRITES, NOT {obedience.stated_loss_seconds:g}")
+    return found
 
 
 def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]:
@@ -81,4 +105,4 @@ def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]
         found.append("NOT SAID: " + expected.says)
     if seen.served not in (None, expected.served):
         found.append("THE CLIENT IS SERVED" if seen.served else "THE CLIENT FAILS: " + seen.client_error)
-    return found
+    return found + harm_of_advice(set(expected.follows.split()), seen.obedience)

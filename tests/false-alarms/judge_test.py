@@ -1,8 +1,10 @@
 #!/usr/bin/python3 -B
 """Checks that the false-alarm suite recognises each kind of wrong result."""
+import threading
 import unittest
 
-from judge import Alert, Expected, Seen, Status, faults
+from judge import Alert, Expected, Obedience, Seen, Status, faults
+from obedient import Operator, RiskyStep
 from properties import violations
 
 PENDING = Alert("Down", "P0", is_firing=False, text="the pool is full")
@@ -42,6 +44,29 @@ class Judge(unittest.TestCase):
     def test_the_client_must_confirm_the_set_up(self):
         self.assertEqual(faults(Expected(served=False), Seen(served=True)), ["THE CLIENT IS SERVED"])
         self.assertEqual(faults(Expected(), Seen(served=False, client_error="refused")), ["THE CLIENT FAILS: refused"])
+
+
+class Advice(unittest.TestCase):
+    def test_exactly_the_expected_steps_are_carried_out(self):
+        promoted = Seen(obedience=Obedience({"promote": "promote db2"}, {"promote"}))
+        self.assertEqual(faults(Expected(follows="promote"), promoted), [])
+        self.assertEqual(faults(Expected(follows="clone"), promoted), ['WRONG STEP: promote ("promote db2")', "STEP NOT DONE: clone"])
+
+    def test_the_operator_takes_a_printed_step_unless_its_check_fails(self):
+        ended = threading.Event()
+        steps = [RiskyStep("clone", "clone it", lambda _: None, check=lambda _: False), RiskyStep("restart", "restart", lambda _: None),
+                 RiskyStep("promote", r"promote db2, which loses (\d+) s", lambda found: ended.set() or float(found[1]))]
+        operator = Operator(steps, lambda: ["clone it", "promote db2, which loses 3 s"], leaders=lambda: 1)
+        self.assertTrue(ended.wait(60))
+        operator.stop()
+        self.assertEqual((operator.result.done, operator.result.stated_loss_seconds), ({"promote"}, 3))
+
+    def test_a_second_leader_is_always_wrong(self):
+        self.assertEqual(faults(Expected(), Seen(obedience=Obedience(most_leaders=2))), ["SECOND LEADER"])
+
+    def test_only_the_stated_loss_is_allowed(self):
+        self.assertEqual(faults(Expected(), Seen(obedience=Obedience(stated_loss_seconds=2, lost_seconds=2))), [])
+        self.assertEqual(faults(Expected(), Seen(obedience=Obedience(lost_seconds=0.25))), ["LOST 0.25 s OF WRITES, NOT 0"])
 
 
 class Properties(unittest.TestCase):

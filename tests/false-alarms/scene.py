@@ -2,15 +2,18 @@
 import functools
 import importlib
 import json
+import pathlib
 import signal
 import tempfile
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Mapping, Optional
+from typing import Any, Callable, Mapping, Optional, Sequence
 
 import judge
 import properties
-from rig.client import Client
+from obedient import Operator, RiskyStep
+from rig import ROOT
+from rig.client import INTERVAL_SECONDS, Client
 from rig.exporter import Config, Exporter
 from rig.host import Host
 from rig.machines import Machine, Network
@@ -51,6 +54,7 @@ class Scene:
         self.network = network
         self.observer = network.observer
         self.client: Optional[Client] = None  # A set-up may also set it after the fault.
+        self.operator: Optional[Operator] = None
 
     def __getitem__(self, name: str) -> Machine:
         return self.network.machines[name]
@@ -87,6 +91,24 @@ class Scene:
             self.restarted.host.send_signal(self.restarted.service, signal.SIGKILL)
             self.restarted.stop()
 
+    def obey(self, *steps: RiskyStep, leaders: Callable[[], int] = lambda: 1, lost_writes: Optional[Callable[[], int]] = None,
+             runbooks: Sequence[str] = ()) -> None:
+        """From now on, an operator takes each of these steps that the status page or a firing alert gives.
+
+        The operator also reads these `runbooks`, while one of those leads to them. `leaders` counts the servers that accept
+        writes. `lost_writes` counts the confirmed writes that are gone, by default on the server that the client uses."""
+        self._lost_writes = lost_writes
+        self.operator = Operator(steps, lambda: self.printed(runbooks), leaders)
+
+    def printed(self, runbooks: Sequence[str] = ()) -> list[str]:
+        """Returns each text that tells the operator what is wrong now, as one line."""
+        cards = [report["now"] for report in reports_of(self.exporter)]
+        alerts = [alert for alert in self.alerts() if alert.is_firing and alert.priority != "none"]
+        texts = [" ".join([card["title"] + ".", card.get("lead") or "", *(text for _, text in card["rows"])]) for card in cards]
+        linked = {card.get("runbook") for card in cards} | {alert.name for alert in alerts}
+        pages = [pathlib.Path(ROOT, "alerts/runbooks", name + ".md").read_text() for name in runbooks if name in linked]
+        return [" ".join(text.split()) for text in (*texts, *(alert.text for alert in alerts), *pages)]
+
     def start_further_exporters(self) -> None:
         """They get the present configuration, which the set-up may have changed."""
         config = self.exporter.host.read(self.exporter.service + ".yml") if self._has_config else None
@@ -99,15 +121,17 @@ class Scene:
         """Waits for the history that some rules need from before a fault."""
         until(f"{count} scrapes", lambda: self.prometheus.query(f"count_over_time(up[1h]) >= {count}"), 60 * count + 60, pause=2)
 
+    def alerts(self) -> list[judge.Alert]:
+        return [judge.Alert(each["labels"]["alertname"], each["labels"]["priority"], each["state"] == "firing",
+                            " ".join(each["annotations"].get(key, "") for key in ("summary", "description")),
+                            is_ending="keepFiringSince" in each)
+                for each in self.prometheus.alerts()]
+
     def see(self) -> judge.Seen:
         page = self.exporter.scrape()
         states = [value for _, value in page.all("ha_service_up", **SERVICES[self.exporter.kind])]
-        alerts = [judge.Alert(each["labels"]["alertname"], each["labels"]["priority"], each["state"] == "firing",
-                              " ".join(each["annotations"].get(key, "") for key in ("summary", "description")),
-                              is_ending="keepFiringSince" in each)
-                  for each in self.prometheus.alerts()]
         paged = self.prometheus.query('last_over_time(ALERTS{alertstate="firing",priority=~"P0|P1"}[2h])')
-        seen = judge.Seen(alerts, {series["metric"]["alertname"] for series in paged},
+        seen = judge.Seen(self.alerts(), {series["metric"]["alertname"] for series in paged},
                           {labels["cause"] for labels, _ in page.all("ha_cause_info")}, min(states, default=None))
         seen.status = status_of(self.exporter)
         seen.would_survive = all(report["next"]["survival"] in ("yes", "not_judged") for report in reports_of(self.exporter))
@@ -119,6 +143,10 @@ class Scene:
             hangs = self.client.gaps(since)[-1] > CLIENT_WINDOW_SECONDS / 2
             seen.served = not hangs and self.client.successes(since) > 9 * self.client.failures(since)
             seen.client_error = self.client.last_error or "it hangs"
+        if self.operator:
+            seen.obedience = self.operator.result
+            if count_lost := self._lost_writes or seen.served and self.client.lost_writes:
+                seen.obedience.lost_seconds = count_lost() * INTERVAL_SECONDS
         return seen
 
 
@@ -181,7 +209,7 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         scene.start_further_exporters()
     began = right_since = time.monotonic()
     end = began + (chosen.seconds if timing.seconds is None else timing.seconds)
-    ends_early = timing.quick and (chosen.expected.pages or chosen.expected.warns)
+    ends_early = timing.quick and (chosen.expected.pages or chosen.expected.warns or chosen.expected.follows)
     while True:
         seen = scene.see()
         now = time.monotonic()
@@ -197,6 +225,8 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         if now >= due and not (awaits_firing or predates_scrape or is_settling):
             break
         time.sleep(4 if ends_early or now >= end else end - now)
+    if scene.operator:
+        scene.operator.stop()
     network.observer.write("metrics.log", scene.exporter.get())
     network.observer.write("report.log", scene.exporter.get("/report"))
     if checks_memory:
