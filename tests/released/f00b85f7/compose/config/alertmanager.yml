@@ -1,0 +1,20 @@
+# The receivers. ../setup/run fills in the variables of .env, and adds the suite's route and inhibit rules.
+# ../../examples/alertmanager.yml has receivers for mail, PagerDuty, Slack and Telegram.
+route:
+  receiver: ticket    # for the alerts of your own rules
+  group_by: [alertname]
+  routes:
+    - matchers: ['alertname="Watchdog"']
+      receiver: heartbeat
+      group_wait: 0s
+      group_interval: 50s
+      repeat_interval: 1m
+
+receivers:
+  - name: page
+    webhook_configs: [{url: "${PAGE_URL}"}]
+  - name: ticket
+    webhook_configs: [{url: "${TICKET_URL}"}]
+  - name: heartbeat
+    # With the rules for Thanos: a service that notifies you when these requests stop.
+    # webhook_configs: [{url: "${HEARTBEAT_URL}", send_resolved: false}]
