@@ -52,7 +52,7 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
     - matchers: ['priority="P0"']
       {page}
       group_wait: 10s
-      group_interval: 10s
+      group_interval: 20s    # A second Alertmanager sends 15 s later, and would repeat an ended page with less.
       repeat_interval: 4h
       routes:
         - matchers: ['{failed_machine}!=""']

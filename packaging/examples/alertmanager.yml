@@ -24,7 +24,7 @@ route:
       receiver: page
       group_by: &machine [priority, failed_machine, namespace, env, environment, team]
       group_wait: 10s
-      group_interval: 10s
+      group_interval: 20s
       repeat_interval: 4h
     - matchers: ['failed_machine!=""', 'priority="P1"']
       receiver: page
@@ -36,7 +36,7 @@ route:
     - matchers: ['priority="P0"']                      # the service is down
       receiver: page
       group_wait: 10s                                  # the alert on its cause can still hold it back
-      group_interval: 10s                              # the same again within a quarter of an hour waits for this one
+      group_interval: 20s                              # with less, a second Alertmanager repeats a page that has ended
       repeat_interval: 4h
     # One machine with several exporters is one incident.
     - matchers: ['alertname=~".+NoExporter"', 'priority="P1"']
