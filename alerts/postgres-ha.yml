@@ -2375,11 +2375,21 @@ groups:
   - name: postgres-ha-slow
     interval: 1m
     rules:
-      # When an exporter last reported that the service would survive the loss of this part, machine or site.
+      # When an exporter last reported that the service would survive the loss of this part, machine or site. Each active
+      # server has its own history, because a weakness that only moves with the active role is not new.
       - record: postgres:survivable_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope, by, gone) (
+          max by (namespace, env, environment, team, service, scope, by, gone, holder) (
             timestamp(ha_without{service="postgres",after=~"works|takes_over",exported_service=""})
+            * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
+              topk by (namespace, env, environment, team, job, instance, service, scope) (
+                1,
+                ha_active{service="postgres",exported_service=""} == 1
+                or on (namespace, env, environment, team, job, instance, service, scope)
+                  group by (namespace, env, environment, team, job, instance, service, scope) (
+                    ha_without{service="postgres",exported_service=""}
+                  )
+              )
           )
           or last_over_time(postgres:survivable_timestamp_seconds[5m])
 
@@ -2387,16 +2397,27 @@ groups:
       # postgres:freshness_seconds = 90, postgres:weakened_window_seconds = 86400.
       - record: postgres:new_weakness:fresh
         expr: >-
-          (
-            group by (namespace, env, environment, team, service, scope, by, gone) (
-              ha_without{service="postgres",after=~"by_hand|down",exported_service=""}
-              and time() - timestamp(ha_without) < 90
+          group by (namespace, env, environment, team, service, scope, by, gone) (
+            (
+              (
+                ha_without{service="postgres",after=~"by_hand|down",exported_service=""}
+                and time() - timestamp(ha_without) < 90
+              )
+              * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
+                topk by (namespace, env, environment, team, job, instance, service, scope) (
+                  1,
+                  ha_active{service="postgres",exported_service=""} == 1
+                  or on (namespace, env, environment, team, job, instance, service, scope)
+                    group by (namespace, env, environment, team, job, instance, service, scope) (
+                      ha_without{service="postgres",exported_service=""}
+                    )
+                )
             )
-            and on (namespace, env, environment, team, service, scope, by, gone) (
+            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (postgres:survivable_timestamp_seconds and time() - timestamp(postgres:survivable_timestamp_seconds) < 90)
               < time() - 90
             )
-            and on (namespace, env, environment, team, service, scope, by, gone) (
+            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (postgres:survivable_timestamp_seconds and time() - timestamp(postgres:survivable_timestamp_seconds) < 90)
               > time() - 86400
             )

@@ -2269,11 +2269,21 @@ groups:
   - name: redis-sentinel-slow
     interval: 1m
     rules:
-      # When an exporter last reported that the service would survive the loss of this part, machine or site.
+      # When an exporter last reported that the service would survive the loss of this part, machine or site. Each active
+      # server has its own history, because a weakness that only moves with the active role is not new.
       - record: redis:survivable_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope, by, gone) (
+          max by (namespace, env, environment, team, service, scope, by, gone, holder) (
             timestamp(ha_without{service="redis",after=~"works|takes_over",exported_service=""})
+            * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
+              topk by (namespace, env, environment, team, job, instance, service, scope) (
+                1,
+                ha_active{service="redis",exported_service=""} == 1
+                or on (namespace, env, environment, team, job, instance, service, scope)
+                  group by (namespace, env, environment, team, job, instance, service, scope) (
+                    ha_without{service="redis",exported_service=""}
+                  )
+              )
           )
           or last_over_time(redis:survivable_timestamp_seconds[5m])
 
@@ -2281,15 +2291,24 @@ groups:
       # redis:freshness_seconds = 90, redis:weakened_window_seconds = 86400.
       - record: redis:new_weakness:fresh
         expr: >-
-          (
-            group by (namespace, env, environment, team, service, scope, by, gone) (
-              ha_without{service="redis",after=~"by_hand|down",exported_service=""} and time() - timestamp(ha_without) < 90
+          group by (namespace, env, environment, team, service, scope, by, gone) (
+            (
+              (ha_without{service="redis",after=~"by_hand|down",exported_service=""} and time() - timestamp(ha_without) < 90)
+              * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
+                topk by (namespace, env, environment, team, job, instance, service, scope) (
+                  1,
+                  ha_active{service="redis",exported_service=""} == 1
+                  or on (namespace, env, environment, team, job, instance, service, scope)
+                    group by (namespace, env, environment, team, job, instance, service, scope) (
+                      ha_without{service="redis",exported_service=""}
+                    )
+                )
             )
-            and on (namespace, env, environment, team, service, scope, by, gone) (
+            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (redis:survivable_timestamp_seconds and time() - timestamp(redis:survivable_timestamp_seconds) < 90)
               < time() - 90
             )
-            and on (namespace, env, environment, team, service, scope, by, gone) (
+            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (redis:survivable_timestamp_seconds and time() - timestamp(redis:survivable_timestamp_seconds) < 90)
               > time() - 86400
             )

@@ -329,6 +329,15 @@ def last_outage(prefix: str, job: str, match: str) -> list[Rule]:
 def weakened(begin: str, prefix: str, service: str, scope: str) -> list[Rule]:
     """A single failure would take the service down, and would not have before. scope: how its other alerts call it."""
     what = "service, scope, by, gone"
+
+    def with_holder(forecasts: str) -> str:
+        return f"""(
+            {forecasts} * on (job, instance, service, scope) group_left (holder) (
+              ha_active{{service="{service}"}} == 1
+              or on (job, instance, service, scope) group by (job, instance, service, scope) (ha_without{{service="{service}"}})))"""
+
+    survivable = with_holder(f'timestamp(ha_without{{service="{service}",after=~"works|takes_over"}})')
+    fatal = with_holder(f'(fresh(ha_without{{service="{service}",after=~"by_hand|down"}}))')
     return [
         threshold(f"{prefix}:weakened_window_seconds", 86400,
                   """
@@ -336,19 +345,22 @@ def weakened(begin: str, prefix: str, service: str, scope: str) -> list[Rule]:
         record(
             f"{prefix}:survivable_timestamp_seconds",
             why="""
-                When an exporter last reported that the service would survive the loss of this part, machine or site.""",
+                When an exporter last reported that the service would survive the loss of this part, machine or site. Each active
+                server has its own history, because a weakness that only moves with the active role is not new.""",
             expr=f"""
-                max by ({what}) (timestamp(ha_without{{service="{service}",after=~"works|takes_over"}}))
+                max by ({what}, holder) {survivable}
                 or last_over_time({prefix}:survivable_timestamp_seconds[5m])"""),
         record(
             f"{prefix}:new_weakness:fresh",
             why="A successor with a breaking difference is never intended, so it counts however long it has been so.",
             expr=f"""
-                group by ({what}) (fresh(ha_without{{service="{service}",after=~"by_hand|down"}}))
-                and on ({what})
-                {prefix}:survivable_timestamp_seconds < time() - scalar({prefix}:freshness_seconds)
-                and on ({what})
-                {prefix}:survivable_timestamp_seconds > time() - scalar({prefix}:weakened_window_seconds)
+                group by ({what}) (
+                  {fatal}
+                  and on ({what}, holder)
+                  {prefix}:survivable_timestamp_seconds < time() - scalar({prefix}:freshness_seconds)
+                  and on ({what}, holder)
+                  {prefix}:survivable_timestamp_seconds > time() - scalar({prefix}:weakened_window_seconds)
+                )
                 or
                 group by ({what}) (fresh(ha_without{{service="{service}",by="part",after=~"by_hand|down"}}))
                 and on (service, scope) ha_difference_info{{service="{service}",effect="breaking"}}

@@ -83,3 +83,21 @@ tests:
             exp_annotations:
               summary: "a: would no longer survive the loss of home"
       - {eval_time: 36m, alertname: RedisWeakened}
+
+  - name: "RedisWeakened: quiet for a, whose weakness came with another master; b is weaker than it was with the same master"
+    interval: 1m
+    input_series:
+      - {series: 'ha_service_up{service="redis",scope="a"}', values: 1x30}
+      - {series: 'ha_active{service="redis",scope="a",holder="r1"}', values: 1x10 0x19}
+      - {series: 'ha_active{service="redis",scope="a",holder="r2"}', values: 0x10 1x19}
+      - {series: 'ha_without{service="redis",scope="a",by="site",gone="home",after="works"}', values: 1x10 stale}
+      - {series: 'ha_without{service="redis",scope="a",by="site",gone="home",after="down"}', values: _x11 1x19}
+      - {series: 'ha_service_up{service="redis",scope="b"}', values: 1x30}
+      - {series: 'ha_active{service="redis",scope="b",holder="r1"}', values: 1x5 0x4 1x19}
+      - {series: 'ha_active{service="redis",scope="b",holder="r2"}', values: 0x5 1x4 0x19}
+      - {series: 'ha_without{service="redis",scope="b",by="site",gone="home",after="works"}', values: 1x10 stale}
+      - {series: 'ha_without{service="redis",scope="b",by="site",gone="home",after="down"}', values: _x11 1x19}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count by (scope) (ALERTS{alertname="RedisWeakened",alertstate="firing"})'
+        exp_samples: [{labels: '{scope="b"}', value: 1}]
