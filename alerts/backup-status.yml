@@ -71,7 +71,7 @@ groups:
           description: >-
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
             or the WAL that they need were deleted. If the database is lost now, its data cannot be restored. Check the
-            mount, and make a full backup now.
+            mount, and that the database has its data. Only then make a full backup, which may expire older ones.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNoneLeft.md{{ end }}
           dashboard_url: >-
@@ -151,8 +151,7 @@ groups:
             the WAL archive
           description: >-
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts
-            as a gap. The exporter's status page shows what is missing. Copy that into the archive, or make a new base
-            backup.
+            as a gap. The exporter's status page shows what is missing.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalGap.md{{ end }}
           dashboard_url: >-

@@ -272,8 +272,8 @@ groups:
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
             "who" }}{{ end }}
           description: >-
-            Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
-            difference under accept_differences.
+            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
+            before you run the sync, or list an intended difference under accept_differences.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
           dashboard_url: >-

@@ -894,7 +894,7 @@ groups:
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The others are
-            down, too far behind, not synchronous, or tagged nofailover. Restore one of them.
+            down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoFailoverCandidate.md{{ end }}
           dashboard_url: >-
@@ -2326,8 +2326,8 @@ groups:
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
             .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}
           description: >-
-            Commits that were confirmed to clients are missing from the leader's history. The WAL of the member that lost its
-            role may still hold them: pause Patroni and copy that WAL before the member is rewound.
+            Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby may
+            have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
           dashboard_url: >-
@@ -2612,7 +2612,7 @@ groups:
             }} has been paused for an hour
           description: >-
             While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
-            maintenance. Confirm that the maintenance is over, then run `patronictl resume`.
+            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailoverPaused.md{{ end }}
           dashboard_url: >-
@@ -2747,7 +2747,9 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: sequence {{ $labels.sequence }} has used {{ $value | humanizePercentage }} of its
             values
-          description: Inserts fail at 100%. Change the column and its sequence to bigint.
+          description: >-
+            Inserts fail at 100%. Plan to change the column and its sequence to bigint, which locks the table while it is
+            rewritten.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSequenceRunningOut.md{{ end }}
           dashboard_url: >-
@@ -2769,8 +2771,8 @@ groups:
         annotations:
           summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: a restart is pending"
           description: >-
-            A changed setting takes effect only after a restart, so members may run with different settings. Restart the
-            standbys first, then switch over and restart the old leader.
+            A changed setting takes effect only after a restart, so members may run with different settings. The runbook has
+            the order of the restarts.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPendingRestart.md{{ end }}
           dashboard_url: >-

@@ -59,7 +59,7 @@ RULES: list[Rule] = [
         description="""
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
             or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
-            Check the mount, and make a full backup now.""",
+            Check the mount, and that the database has its data. Only then make a full backup, which may expire older ones.""",
         dashboard=OVERVIEW),
 
     alert(
@@ -96,8 +96,7 @@ RULES: list[Rule] = [
             missing from the WAL archive""",
         description="""
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not
-            follow counts as a gap. The exporter's status page shows what is missing.
-            Copy that into the archive, or make a new base backup.""",
+            follow counts as a gap. The exporter's status page shows what is missing.""",
         dashboard=OVERVIEW),
 
     alert(

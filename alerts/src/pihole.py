@@ -222,8 +222,8 @@ RULES: list[Rule] = [
             humanizeDuration }}{{ with printf "ha_cause_info{cause='settings_differ',scope=%q}" $labels.pihole | query
             }}: {{ first . | label "who" }}{{ end }}""",
         description="""
-            Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
-            difference under accept_differences.""",
+            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
+            you run the sync, or list an intended difference under accept_differences.""",
         dashboard=HEALTH),
 
     alert(

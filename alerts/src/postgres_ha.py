@@ -474,7 +474,7 @@ RULES: list[Rule] = [
                          "too_far_behind|unlisted"),
         description="""
             The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
-            others are down, too far behind, not synchronous, or tagged nofailover. Restore one of them.""",
+            others are down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.""",
         dashboard=FAILOVER, of="pg_cluster"),
 
     *weakened("Postgres", "postgres", "postgres", "pg_cluster"),
@@ -779,7 +779,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}: Patroni" + ON_SITE + " has been paused for an hour",
         description="""
             While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after
-            maintenance. Confirm that the maintenance is over, then run `patronictl resume`.""",
+            maintenance. The runbook says what to check first, because resuming rewinds a member that has diverged.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -843,7 +843,9 @@ RULES: list[Rule] = [
         summary="""
             {{ $labels.pg_cluster }}: sequence {{ $labels.sequence }} has used {{ $value | humanizePercentage }} of its
             values""",
-        description="Inserts fail at 100%. Change the column and its sequence to bigint.",
+        description="""
+            Inserts fail at 100%. Plan to change the column and its sequence to bigint, which locks the table while it is
+            rewritten.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -852,7 +854,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: a restart is pending",
         description="""
             A changed setting takes effect only after a restart, so members may run with different settings.
-            Restart the standbys first, then switch over and restart the old leader.""",
+            The runbook has the order of the restarts.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     # Blindness: the state is unknown.
@@ -1126,8 +1128,8 @@ RULES: list[Rule] = [
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
             query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}""",
         description="""
-            Commits that were confirmed to clients are missing from the leader's history. The WAL of the member
-            that lost its role may still hold them: pause Patroni and copy that WAL before the member is rewound.""",
+            Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby
+            may have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.""",
         dashboard=FAILOVER, of="pg_cluster"),
 
     alert(

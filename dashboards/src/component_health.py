@@ -36,7 +36,7 @@ def postgres() -> list[Json]:
     return [
         row("PostgreSQL"),
         table("PostgreSQL cluster", """Writable: the number of members that accept writes. 0 is an outage, and 2 a split
-              brain: stop one at once. Without an etcd quorum, Patroni demotes the leader. Elections: those of etcd within a
+              brain: see its runbook. Without an etcd quorum, Patroni demotes the leader. Elections: those of etcd within a
               day; if there are many, check its disks and links.""", (15, 6),
               [Query(now_or_unknown(writable, "pg_cluster")),
                Query(f"""min by (pg_cluster) (max by (pg_cluster, target_site)

@@ -50,9 +50,9 @@ BackupNoExporter:
 BackupNoneLeft:
   dashboard: sentinel-ha-overview
   description: >-
-    No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
-    or the WAL that they need were deleted. If the database is lost now, its data cannot be restored.
-    Check the mount, and make a full backup now.
+    No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups or
+    the WAL that they need were deleted. If the database is lost now, its data cannot be restored. Check the mount, and
+    that the database has its data. Only then make a full backup, which may expire older ones.
 BackupPlaceUnreadable:
   dashboard: sentinel-component-health
   description: It is unknown which backups exist there. They may be intact.
@@ -75,8 +75,8 @@ BackupUnreadable:
 BackupWalGap:
   dashboard: sentinel-ha-overview
   description: >-
-    Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts as a
-    gap. The exporter's status page shows what is missing. Copy that into the archive, or make a new base backup.
+    Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts as
+    a gap. The exporter's status page shows what is missing.
 BackupWalOld:
   dashboard: sentinel-ha-overview
   description: >-
@@ -157,8 +157,8 @@ PiholeBlockingUnknown:
 PiholeConfigDrift:
   dashboard: sentinel-component-health
   description: >-
-    Clients may get other responses from this Pi-hole than from the reference. Run the sync, or list an intended
-    difference under accept_differences.
+    Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
+    you run the sync, or list an intended difference under accept_differences.
 PiholeDegraded:
   dashboard: sentinel-component-health
   description: >-
@@ -256,8 +256,8 @@ PostgresConnectionsNearLimit:
 PostgresDataLost:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
-    Commits that were confirmed to clients are missing from the leader's history. The WAL of the member that lost its
-    role may still hold them: pause Patroni and copy that WAL before the member is rewound.
+    Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby may have
+    the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.
 PostgresDcsAlarm:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -272,7 +272,8 @@ PostgresDcsWithoutQuorum:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader steps
-    down after about ttl seconds. No member can be promoted until etcd is back. Start the etcd members that have stopped.
+    down after about ttl seconds. No member can be promoted until etcd is back. The status page and the runbook say what
+    to start.
 PostgresDetailsHidden:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -291,7 +292,7 @@ PostgresFailoverPaused:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     While Patroni is paused, it promotes no standby if the leader fails. It may not have been resumed after maintenance.
-    Confirm that the maintenance is over, then run `patronictl resume`.
+    The runbook says what to check first, because resuming rewinds a member that has diverged.
 PostgresHaproxyMismatch:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -328,7 +329,7 @@ PostgresNoFailoverCandidate:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
     The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The others are
-    down, too far behind, not synchronous, or tagged nofailover. Restore one of them.
+    down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.
 PostgresNoLeader:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -347,8 +348,8 @@ PostgresOldTransaction:
 PostgresPendingRestart:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    A changed setting takes effect only after a restart, so members may run with different settings. Restart the
-    standbys first, then switch over and restart the old leader.
+    A changed setting takes effect only after a restart, so members may run with different settings. The runbook has the
+    order of the restarts.
 PostgresPoolNearLimit:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -382,7 +383,8 @@ PostgresRtoMissed:
 PostgresSequenceRunningOut:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    Inserts fail at 100%. Change the column and its sequence to bigint.
+    Inserts fail at 100%. Plan to change the column and its sequence to bigint, which locks the table while it is
+    rewritten.
 PostgresSessionsRefused:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
