@@ -706,6 +706,7 @@ groups:
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
           unless on (namespace, env, environment, team, pg_cluster, member) postgres:lagging_on_purpose
+          unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
           unless (
             (
@@ -740,7 +741,7 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader{{ range printf
             "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'data_old',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'data_old|lower_limits',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-

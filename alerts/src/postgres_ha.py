@@ -385,6 +385,7 @@ RULES: list[Rule] = [
             > on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
             unless on (pg_cluster, member) postgres:lagging_on_purpose
+            unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
             unless on (pg_cluster, target_site, member) (
               postgres:replication_lag_seconds:fresh
@@ -395,7 +396,7 @@ RULES: list[Rule] = [
               max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
             )""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
-        + member_causes("data_old"),
+        + member_causes("data_old|lower_limits"),
         description="""
             What this standby""" + ON_SITE + """ has replayed is older than the objective allows.
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it

@@ -111,6 +111,12 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresMemberDiverged"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]
+    # A diverged member no longer counts as a standby.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "PostgresMemberDiverged"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|PostgresStandbyMissing"}
+      equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
     # The alert on a failed part already explains the lost redundancy.
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"}

@@ -58,6 +58,10 @@ inhibit_rules:
   - source_matchers: ['alertname="PostgresDataLost"']
     target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
+  # A diverged member no longer counts as a standby.
+  - source_matchers: ['alertname="PostgresMemberDiverged"']
+    target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|PostgresStandbyMissing"']
+    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
   # The alert on a failed part already explains the lost redundancy.
   - source_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"']
     target_matchers: ['alertname="PostgresWeakened"']
