@@ -591,54 +591,67 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
+      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
       # backup:shared_address_seconds = 900.
       - alert: BackupNoExporter
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              (
-                last_over_time(backup_retention_objective_seconds[1d])
-                or last_over_time(backup_drill_age_objective_seconds[1d])
-              )
-              unless on (job, instance) (
-                (backup_retention_objective_seconds or backup_drill_age_objective_seconds)
+            (
+              group by (namespace, env, environment, team) (
+                (
+                  last_over_time(backup_retention_objective_seconds[1d])
+                  or last_over_time(backup_drill_age_objective_seconds[1d])
+                )
                 unless on (job, instance) (
-                  up == 0
-                  or (
-                    (
-                      300
-                      * count_over_time(
-                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (backup_retention_objective_seconds)) > 1)[1d:5m]
-                      )
-                    ) > 900
+                  (backup_retention_objective_seconds or backup_drill_age_objective_seconds)
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (backup_retention_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                backup_retention_objective_seconds or backup_drill_age_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="backup-status"}
+                  and on (namespace, env, environment, team, job, instance) (
+                    last_over_time(backup_retention_objective_seconds[1d])
+                    or last_over_time(backup_drill_age_objective_seconds[1d])
                   )
                 )
               )
             )
-            unless on (namespace, env, environment, team) (
-              backup_retention_objective_seconds or backup_drill_age_objective_seconds
-              or (
-                sentinel_exporter_build_info{job="backup-status"}
-                and on (namespace, env, environment, team, job, instance) (
-                  last_over_time(backup_retention_objective_seconds[1d])
-                  or last_over_time(backup_drill_age_objective_seconds[1d])
-                )
+            or (
+              group by (namespace, env, environment, team) (up{job="backup-status"})
+              unless on (namespace, env, environment, team) (
+                up{job="backup-status"} == 1 or backup_retention_objective_seconds or backup_drill_age_objective_seconds
+              )
+            )
+            or (
+              absent(up{job="backup-status"})
+              unless on () (
+                last_over_time(backup_retention_objective_seconds[1d])
+                or last_over_time(backup_drill_age_objective_seconds[1d])
               )
             )
           )
-          or (
-            group by (namespace, env, environment, team) (up{job="backup-status"})
-            unless on (namespace, env, environment, team) (
-              up{job="backup-status"} == 1 or backup_retention_objective_seconds or backup_drill_age_objective_seconds
+          unless (
+            count by (namespace, env, environment, team) (
+              label_replace(up{job="backup-status"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, exporter_host) (
+                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              )
             )
-          )
-          or (
-            absent(up{job="backup-status"})
-            unless on () (
-              last_over_time(backup_retention_objective_seconds[1d])
-              or last_over_time(backup_drill_age_objective_seconds[1d])
-            )
+            == count by (namespace, env, environment, team) (up{job="backup-status"})
           )
         for: 15m
         keep_firing_for: 2m

@@ -359,41 +359,55 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
+      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
       # pihole:shared_address_seconds = 900.
       - alert: PiholeNoExporter
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              last_over_time(pihole_drift_objective_seconds[1d])
-              unless on (job, instance) (
-                pihole_drift_objective_seconds
+            (
+              group by (namespace, env, environment, team) (
+                last_over_time(pihole_drift_objective_seconds[1d])
                 unless on (job, instance) (
-                  up == 0
-                  or (
-                    (
-                      300
-                      * count_over_time(
-                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (pihole_drift_objective_seconds)) > 1)[1d:5m]
-                      )
-                    ) > 900
+                  pihole_drift_objective_seconds
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (pihole_drift_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
                   )
                 )
               )
-            )
-            unless on (namespace, env, environment, team) (
-              pihole_drift_objective_seconds
-              or (
-                sentinel_exporter_build_info{job="pihole"}
-                and on (namespace, env, environment, team, job, instance) last_over_time(pihole_drift_objective_seconds[1d])
+              unless on (namespace, env, environment, team) (
+                pihole_drift_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="pihole"}
+                  and on (namespace, env, environment, team, job, instance)
+                    last_over_time(pihole_drift_objective_seconds[1d])
+                )
               )
             )
+            or (
+              group by (namespace, env, environment, team) (up{job="pihole"})
+              unless on (namespace, env, environment, team) (up{job="pihole"} == 1 or pihole_drift_objective_seconds)
+            )
+            or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
           )
-          or (
-            group by (namespace, env, environment, team) (up{job="pihole"})
-            unless on (namespace, env, environment, team) (up{job="pihole"} == 1 or pihole_drift_objective_seconds)
+          unless (
+            count by (namespace, env, environment, team) (
+              label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, exporter_host) (
+                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              )
+            )
+            == count by (namespace, env, environment, team) (up{job="pihole"})
           )
-          or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1022,17 +1036,27 @@ groups:
       - alert: PiholeExporterDown
         expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (up{job="pihole"}) == 0
-            and on (namespace, env, environment, team, job) up{job="pihole"} == 1
-          )
-          or (
             (
-              max by (namespace, env, environment, team, job, instance) (
-                up
-                and on (namespace, env, environment, team, job, instance) last_over_time(pihole_drift_objective_seconds[1d])
-              ) == 0
+              max by (namespace, env, environment, team, job, instance) (up{job="pihole"}) == 0
+              and on (namespace, env, environment, team, job) up{job="pihole"} == 1
             )
-            and on (namespace, env, environment, team) pihole_drift_objective_seconds
+            or (
+              (
+                max by (namespace, env, environment, team, job, instance) (
+                  up
+                  and on (namespace, env, environment, team, job, instance)
+                    last_over_time(pihole_drift_objective_seconds[1d])
+                ) == 0
+              )
+              and on (namespace, env, environment, team) pihole_drift_objective_seconds
+            )
+          )
+          unless on (namespace, env, environment, team, job, instance) (
+            label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
           )
         for: 5m
         keep_firing_for: 2m

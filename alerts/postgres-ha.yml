@@ -83,6 +83,192 @@ groups:
             )
           )
 
+      - record: postgres:site_up:fresh
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+              "target_site", "$1", "scope", "(.+)"
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+          )
+          or max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+              "target_site", "$1", "scope", "(.+)"
+            )
+          )
+
+      # A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
+      # outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the time of
+      # the evaluation. Thresholds: postgres:link_alert_seconds = 180, postgres:link_check_seconds = 45.
+      - record: postgres:behind_link
+        expr: >-
+          time()
+          * group by (namespace, env, environment, team, scope) (
+            (
+              (
+                group by (namespace, env, environment, team, scope, target_site) (
+                  label_replace(
+                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                    and time() - timestamp(ha_cause_info) < 90,
+                    "target_site", "$1", "who", "(.+)"
+                  )
+                )
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              )
+              or (
+                group by (namespace, env, environment, team, scope, target_site) (
+                  label_replace(
+                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                    and time() - timestamp(ha_cause_info) < 90,
+                    "target_site", "$1", "who", "(.+)"
+                  )
+                )
+                and on (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="postgres",exported_service=""}
+                  ) <= 180
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (
+                    (
+                      group by (namespace, env, environment, team, target_site) (
+                        site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                      )
+                      and on (namespace, env, environment, team, target_site) (
+                        postgres_ha_member_up or redis_sentinel_node_site_info
+                      )
+                      unless on (namespace, env, environment, team, target_site) (
+                        (
+                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                          and time() - timestamp(site_check_failure_info) < 90
+                        )
+                        or (
+                          max by (namespace, env, environment, team, job, instance, target_site) (
+                            site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                            and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, job, instance, target_site) (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                            )
+                            <= max by (namespace, env, environment, team, job, instance, target_site) (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                              and on (namespace, env, environment, team, job, instance, target_site, check)
+                                site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                            )
+                          )
+                        )
+                      )
+                    )
+                    or (
+                      group by (namespace, env, environment, team, target_site) (
+                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                      )
+                      and on (namespace, env, environment, team, target_site)
+                        group by (namespace, env, environment, team, scope, target_site) (
+                          label_replace(
+                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                            and time() - timestamp(ha_cause_info) < 90,
+                            "target_site", "$1", "who", "(.+)"
+                          )
+                        )
+                      unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                    )
+                  )
+                  unless group by (namespace, env, environment, team, target_site) (
+                    (
+                      (
+                        postgres_ha_member_state{state=~"primary|read_only|standby"}
+                        and time() - timestamp(postgres_ha_member_state) < 90
+                      ) == 1
+                    )
+                    or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                    or (
+                      redis_sentinel_node_site_info
+                      and on (namespace, env, environment, team, master_name, node) (
+                        (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                      )
+                    )
+                  )
+                )
+              )
+              or (
+                group by (namespace, env, environment, team, scope, target_site) (
+                  label_replace(
+                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                    and time() - timestamp(ha_cause_info) < 90,
+                    "target_site", "$1", "who", "(.+)"
+                  )
+                )
+                and on (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="postgres",exported_service=""}
+                  ) <= 45
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (
+                    group by (namespace, env, environment, team, target_site) (
+                      postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                    )
+                    and on (namespace, env, environment, team, target_site)
+                      group by (namespace, env, environment, team, scope, target_site) (
+                        label_replace(
+                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                          and time() - timestamp(ha_cause_info) < 90,
+                          "target_site", "$1", "who", "(.+)"
+                        )
+                      )
+                    unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                  )
+                  or (
+                    (
+                      (
+                        group by (namespace, env, environment, team, scope, target_site) (
+                          label_replace(
+                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                            and time() - timestamp(ha_cause_info) < 90,
+                            "target_site", "$1", "who", "(.+)"
+                          )
+                        )
+                        * on (namespace, env, environment, team, scope) group_left ()
+                          max by (namespace, env, environment, team, scope) (
+                            (
+                              ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                              - on (namespace, env, environment, team, job, instance) group_left ()
+                                max by (namespace, env, environment, team, job, instance) (
+                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                )
+                            )
+                            or ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                          )
+                      )
+                      >= on (namespace, env, environment, team, target_site) group_left ()
+                        max by (namespace, env, environment, team, target_site) (
+                          (
+                            (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                              - on (namespace, env, environment, team, job, instance) group_left ()
+                                max by (namespace, env, environment, team, job, instance) (
+                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                )
+                            )
+                            or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                          ) - 2
+                        )
+                    )
+                    unless on (namespace, env, environment, team, target_site)
+                      site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                  )
+                )
+              )
+            )
+            and on (namespace, env, environment, team, target_site) (
+              (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 1
+            )
+          )
+
       # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresNoLeader
         expr: >-
@@ -111,6 +297,9 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             (postgres:planned_outage and time() - timestamp(postgres:planned_outage) < 90) >= time()
+          )
+          unless on (namespace, env, environment, team, scope) (
+            postgres:behind_link and time() - timestamp(postgres:behind_link) < 90
           )
         keep_firing_for: 2m
         labels:
@@ -192,6 +381,9 @@ groups:
           unless on (namespace, env, environment, team, scope)
             ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
           unless on (namespace, env, environment, team, scope) (
+            postgres:behind_link and time() - timestamp(postgres:behind_link) < 90
+          )
+          unless on (namespace, env, environment, team, scope) (
             (postgres:planned_outage and time() - timestamp(postgres:planned_outage) < 90) >= time()
             unless on (namespace, env, environment, team, scope) label_replace(
               ALERTS{alertname="SiteLost"} and time() - timestamp(ALERTS) < 90,
@@ -207,148 +399,28 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: writes fail and there is no automatic failover{{ range printf "group by (who)
+            {{ $labels.scope }}: {{ with printf
+            "ha_cause_info{service='postgres',cause='site_silent',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (who)
+            label_replace(ha_service_up{service='site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 0,
+            'who', '$1', 'scope', '(.+)')" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}site {{ first . | label "who" }} or the
+            link to it is down; check by another path that its leader is off before you promote{{ range printf "group by
+            (who)
+            (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.who }}{{ end
+            }}{{ else }}writes fail and there is no automatic failover{{ range printf "group by (who)
             (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
-            }}{{ range printf
+            }} once the old leader is off{{ range printf
             "postgres:loss_if_promoted_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.scope .Labels.who $labels.namespace $labels.env $labels.environment $labels.team | query }}, which loses
-            about {{ .Value | humanizeDuration }} of writes{{ end }}{{ end }}
+            about {{ .Value | humanizeDuration }} of writes{{ end }}{{ end }}{{ end }}
           description: >-
-            The leader's site is down, or none of its members can be promoted. If it will not return soon, promote the member
-            on the other site as the runbook describes. First make sure that the old leader is switched off.
+            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
+            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Every member reports its role, and at most one accepts writes. A member that does not respond may still accept
-      # writes.
-      - record: postgres:one_leader
-        expr: >-
-          label_replace(
-            (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_writable_members and time() - timestamp(postgres_ha_writable_members) < 90
-              ) <= 1
-            )
-            unless (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
-              ) == 1
-            ),
-            "scope", "$1", "pg_cluster", "(.+)"
-          )
-
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
-      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
-      - alert: PostgresSplitBrain
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_split_brain_seconds_total{service="postgres",exported_service=""}
-                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
-              ) > 0
-            )
-            or (
-              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
-              )
-            )
-            or (
-              ha_split_brain{service="postgres",exported_service=""} == 1
-              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
-            )
-          )
-          unless on (namespace, env, environment, team, scope) (
-            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }}
-            of the last five minutes{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
-            histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and
-            how to save its data.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
-      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
-      - alert: PostgresSplitBrainOver
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_split_brain_seconds_total{service="postgres",exported_service=""}
-                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
-              ) > 0
-            )
-            or (
-              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
-              )
-            )
-            or (
-              ha_split_brain{service="postgres",exported_service=""} == 1
-              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
-            )
-          )
-          and on (namespace, env, environment, team, scope) (
-            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
-            only one does now
-          description: >-
-            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
-            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
@@ -534,43 +606,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
-      # postgres:blocked_clients_seconds = 60.
-      - alert: PostgresClientsBlocked
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster) (
-            postgres_ha_clients_blocked_seconds and time() - timestamp(postgres_ha_clients_blocked_seconds) < 90
-          ) >= 60
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}{{ range printf "group
-            by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted|application|new_sessions',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
-            postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.pg_cluster
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f"
-            .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
-            lock{{ range printf
-            "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
-            .Value | humanizeDuration }} old){{ end }}{{ end }}
-          description: >-
-            The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-            identity. A failover does not help. The exporter's status page shows the details and what to do.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClientsBlocked.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresReadRouteDown
         expr: >-
@@ -608,6 +643,341 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReadRouteDown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
+      # outage. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:last_outage_low_seconds
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+              and (
+                (
+                  time()
+                  - (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                ) < 3600
+              )
+            )
+            or (
+              0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
+              and on (namespace, env, environment, team, job, instance, service, scope) (
+                (
+                  0 * ha_look_interval_seconds{exported_service=""}
+                  + on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      (
+                        sentinel_exporter_start_time_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or sentinel_exporter_start_time_seconds
+                      or (
+                        (
+                          process_start_time_seconds{job="postgres-ha"}
+                          - on (namespace, env, environment, team, job, instance) group_left ()
+                            max by (namespace, env, environment, team, job, instance) (
+                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                            )
+                        )
+                        or process_start_time_seconds{job="postgres-ha"}
+                      )
+                    )
+                )
+                < on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (
+                      ha_last_outage_start_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                  )
+              )
+            )
+          )
+
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
+      # which PostgresReadRouteDown reports.
+      - record: postgres:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{exported_service=""}
+          )
+          and (
+            (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+          and (
+            postgres:last_outage_low_seconds offset 90s
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+
+      # Only writes have an objective. The read port is down after every failover in a cluster of two, which
+      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
+      - alert: PostgresRtoMissed
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            (
+              (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                  and time() - timestamp(ha_open_outage_seconds) < 90
+                )
+                and (
+                  max by (namespace, env, environment, team, service, scope) (
+                    ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ) == 0
+                )
+              )
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+              )
+            )
+            or (
+              (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+              )
+            )
+            or (
+              max_over_time(postgres:last_outage_low_seconds[1h])
+              and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
+            )
+          )
+          unless (
+            (
+              max_over_time(postgres:behind_link[65m]) + 90
+              >= max by (namespace, env, environment, team, scope) (
+                timestamp(ha_open_outage_seconds{service="postgres",exported_service=""})
+                or (
+                  (
+                    ha_last_outage_end_timestamp_seconds{service="postgres",exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_outage_end_timestamp_seconds{service="postgres",exported_service=""}
+                )
+              )
+            )
+            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than the
+            objective
+          description: >-
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
+            follow PostgresNoLeader or the alert on the route. This alert is for reporting.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRtoMissed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-2
+    interval: 5s
+    rules:
+      # Every member reports its role, and at most one accepts writes. A member that does not respond may still accept
+      # writes.
+      - record: postgres:one_leader
+        expr: >-
+          label_replace(
+            (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_writable_members and time() - timestamp(postgres_ha_writable_members) < 90
+              ) <= 1
+            )
+            unless (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
+              ) == 1
+            ),
+            "scope", "$1", "pg_cluster", "(.+)"
+          )
+
+      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      - alert: PostgresSplitBrain
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_split_brain_seconds_total{service="postgres",exported_service=""}
+                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
+              ) > 0
+            )
+            or (
+              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
+                  )
+                  or time() - process_start_time_seconds{job="postgres-ha"}
+                ) < 300
+              )
+            )
+            or (
+              ha_split_brain{service="postgres",exported_service=""} == 1
+              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
+            )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }}
+            of the last five minutes{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
+            histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and
+            how to save its data.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      - alert: PostgresSplitBrainOver
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_split_brain_seconds_total{service="postgres",exported_service=""}
+                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
+              ) > 0
+            )
+            or (
+              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
+                  )
+                  or time() - process_start_time_seconds{job="postgres-ha"}
+                ) < 300
+              )
+            )
+            or (
+              ha_split_brain{service="postgres",exported_service=""} == 1
+              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
+            )
+          )
+          and on (namespace, env, environment, team, scope) (
+            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
+            only one does now
+          description: >-
+            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
+            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
+      # postgres:blocked_clients_seconds = 60.
+      - alert: PostgresClientsBlocked
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster) (
+            postgres_ha_clients_blocked_seconds and time() - timestamp(postgres_ha_clients_blocked_seconds) < 90
+          ) >= 60
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}{{ range printf "group
+            by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted|application|new_sessions',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
+            postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.pg_cluster
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f"
+            .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
+            lock{{ range printf
+            "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
+            .Value | humanizeDuration }} old){{ end }}{{ end }}
+          description: >-
+            The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
+            identity. A failover does not help. The exporter's status page shows the details and what to do.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClientsBlocked.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -728,6 +1098,11 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
         for: 90s
@@ -1049,6 +1424,11 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 2m
         labels:
@@ -1112,8 +1492,13 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+          )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresReplicationLag|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
@@ -1326,6 +1711,11 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1342,8 +1732,8 @@ groups:
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
-            steps down after about ttl seconds. No member can be promoted until etcd is back. Start the etcd members that
-            have stopped.
+            steps down after about ttl seconds. No member can be promoted until etcd is back. The status page and the runbook
+            say what to start.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
           dashboard_url: >-
@@ -1363,6 +1753,11 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname="SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
           )
         for: 90s
@@ -1632,6 +2027,11 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+          )
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
@@ -1668,44 +2068,57 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
+      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
       # postgres:shared_address_seconds = 900.
       - alert: PostgresNoExporter
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
-              unless on (job, instance) (
-                postgres_ha_replication_lag_objective_seconds
+            (
+              group by (namespace, env, environment, team) (
+                last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
                 unless on (job, instance) (
-                  up == 0
-                  or (
-                    (
-                      300
-                      * count_over_time(
-                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (postgres_ha_replication_lag_objective_seconds)) > 1)[1d:5m]
-                      )
-                    ) > 900
+                  postgres_ha_replication_lag_objective_seconds
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (postgres_ha_replication_lag_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
                   )
                 )
               )
-            )
-            unless on (namespace, env, environment, team) (
-              postgres_ha_replication_lag_objective_seconds
-              or (
-                sentinel_exporter_build_info{job="postgres-ha"}
-                and on (namespace, env, environment, team, job, instance)
-                  last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
+              unless on (namespace, env, environment, team) (
+                postgres_ha_replication_lag_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="postgres-ha"}
+                  and on (namespace, env, environment, team, job, instance)
+                    last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
+                )
               )
             )
-          )
-          or (
-            group by (namespace, env, environment, team) (up{job="postgres-ha"})
-            unless on (namespace, env, environment, team) (
-              up{job="postgres-ha"} == 1 or postgres_ha_replication_lag_objective_seconds
+            or (
+              group by (namespace, env, environment, team) (up{job="postgres-ha"})
+              unless on (namespace, env, environment, team) (
+                up{job="postgres-ha"} == 1 or postgres_ha_replication_lag_objective_seconds
+              )
             )
+            or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d]))
           )
-          or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d]))
+          unless (
+            count by (namespace, env, environment, team) (
+              label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, exporter_host) (
+                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              )
+            )
+            == count by (namespace, env, environment, team) (up{job="postgres-ha"})
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -2004,152 +2417,6 @@ groups:
             Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
-              and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                  )
-                ) < 3600
-              )
-            )
-            or (
-              0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
-                (
-                  0 * ha_look_interval_seconds{exported_service=""}
-                  + on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="postgres-ha"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="postgres-ha"}
-                      )
-                    )
-                )
-                < on (namespace, env, environment, team, service, scope) group_left ()
-                  max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                  )
-              )
-            )
-          )
-
-      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
-      # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
-      # which PostgresReadRouteDown reports.
-      - record: postgres:missed_outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
-          and (
-            (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
-          )
-          and (
-            postgres:last_outage_low_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
-          )
-
-      # Only writes have an objective. The read port is down after every failover in a cluster of two, which
-      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600.
-      - alert: PostgresRtoMissed
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            (
-              (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
-                )
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
-                  ) == 0
-                )
-              )
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-              )
-            )
-            or (
-              (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-              )
-            )
-            or (
-              max_over_time(postgres:last_outage_low_seconds[1h])
-              and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
-            )
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than the
-            objective
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
-            follow PostgresNoLeader or the alert on the route. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRtoMissed.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
@@ -2786,18 +3053,27 @@ groups:
       - alert: PostgresExporterDown
         expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (up{job="postgres-ha"}) == 0
-            and on (namespace, env, environment, team, job) up{job="postgres-ha"} == 1
-          )
-          or (
             (
-              max by (namespace, env, environment, team, job, instance) (
-                up
-                and on (namespace, env, environment, team, job, instance)
-                  last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
-              ) == 0
+              max by (namespace, env, environment, team, job, instance) (up{job="postgres-ha"}) == 0
+              and on (namespace, env, environment, team, job) up{job="postgres-ha"} == 1
             )
-            and on (namespace, env, environment, team) postgres_ha_replication_lag_objective_seconds
+            or (
+              (
+                max by (namespace, env, environment, team, job, instance) (
+                  up
+                  and on (namespace, env, environment, team, job, instance)
+                    last_over_time(postgres_ha_replication_lag_objective_seconds[1d])
+                ) == 0
+              )
+              and on (namespace, env, environment, team) postgres_ha_replication_lag_objective_seconds
+            )
+          )
+          unless on (namespace, env, environment, team, job, instance) (
+            label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
           )
         for: 5m
         keep_firing_for: 2m
@@ -3033,11 +3309,50 @@ groups:
             )
           )
 
+      - record: ha_last_outage_low_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_outage_low_seconds{exported_service=~"postgres.*"}
+              and time() - timestamp(ha_last_outage_low_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_last_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
+              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_look_interval_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_look_interval_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
             label_replace(
               ha_open_outage_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_open_outage_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_open_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_open_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
+              and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -3211,35 +3526,6 @@ groups:
             label_replace(
               ha_last_failover_timestamp_seconds{exported_service=~"postgres.*"}
               and time() - timestamp(ha_last_failover_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_last_outage_low_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_look_interval_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_look_interval_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

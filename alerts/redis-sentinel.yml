@@ -25,6 +25,206 @@ groups:
           )
           and (ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
 
+      # The site of the master, or of the last one.
+      - record: redis:master_site
+        expr: >-
+          group by (namespace, env, environment, team, scope, target_site) (
+            ha_holder_info{service="redis",exported_service=""}
+            and on (namespace, env, environment, team, job, instance, scope, holder) (
+              ha_active{service="redis",exported_service=""} == 1
+            )
+          )
+          or on (namespace, env, environment, team, scope) (
+            last_over_time(redis:master_site[5m])
+            and on (namespace, env, environment, team, scope) ha_look_interval_seconds{service="redis",exported_service=""}
+          )
+
+      - record: redis:site_up:fresh
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+              "target_site", "$1", "scope", "(.+)"
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+          )
+          or max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+              "target_site", "$1", "scope", "(.+)"
+            )
+          )
+
+      # A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
+      # outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the time of
+      # the evaluation. Thresholds: redis:link_alert_seconds = 180, redis:link_check_seconds = 45.
+      - record: redis:behind_link
+        expr: >-
+          time()
+          * group by (namespace, env, environment, team, scope) (
+            (
+              (
+                redis:master_site and time() - timestamp(redis:master_site) < 90
+                unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                  "scope", "$1", "master_name", "(.+)"
+                )
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              )
+              or (
+                redis:master_site and time() - timestamp(redis:master_site) < 90
+                unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                  "scope", "$1", "master_name", "(.+)"
+                )
+                and on (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="redis",exported_service=""}
+                  ) <= 180
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (
+                    (
+                      group by (namespace, env, environment, team, target_site) (
+                        site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                      )
+                      and on (namespace, env, environment, team, target_site) (
+                        postgres_ha_member_up or redis_sentinel_node_site_info
+                      )
+                      unless on (namespace, env, environment, team, target_site) (
+                        (
+                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                          and time() - timestamp(site_check_failure_info) < 90
+                        )
+                        or (
+                          max by (namespace, env, environment, team, job, instance, target_site) (
+                            site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                            and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, job, instance, target_site) (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                            )
+                            <= max by (namespace, env, environment, team, job, instance, target_site) (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                              and on (namespace, env, environment, team, job, instance, target_site, check)
+                                site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                            )
+                          )
+                        )
+                      )
+                    )
+                    or (
+                      group by (namespace, env, environment, team, target_site) (
+                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                      )
+                      and on (namespace, env, environment, team, target_site)
+                        group by (namespace, env, environment, team, scope, target_site) (
+                          label_replace(
+                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                            and time() - timestamp(ha_cause_info) < 90,
+                            "target_site", "$1", "who", "(.+)"
+                          )
+                        )
+                      unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                    )
+                  )
+                  unless group by (namespace, env, environment, team, target_site) (
+                    (
+                      (
+                        postgres_ha_member_state{state=~"primary|read_only|standby"}
+                        and time() - timestamp(postgres_ha_member_state) < 90
+                      ) == 1
+                    )
+                    or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                    or (
+                      redis_sentinel_node_site_info
+                      and on (namespace, env, environment, team, master_name, node) (
+                        (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                      )
+                    )
+                  )
+                )
+              )
+              or (
+                redis:master_site and time() - timestamp(redis:master_site) < 90
+                unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                  "scope", "$1", "master_name", "(.+)"
+                )
+                and on (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="redis",exported_service=""}
+                  ) <= 45
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (
+                    group by (namespace, env, environment, team, target_site) (
+                      postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                    )
+                    and on (namespace, env, environment, team, target_site)
+                      group by (namespace, env, environment, team, scope, target_site) (
+                        label_replace(
+                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                          and time() - timestamp(ha_cause_info) < 90,
+                          "target_site", "$1", "who", "(.+)"
+                        )
+                      )
+                    unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                  )
+                  or (
+                    (
+                      (
+                        (
+                          redis:master_site and time() - timestamp(redis:master_site) < 90
+                          unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                            redis_sentinel_node_site_info
+                            and on (namespace, env, environment, team, job, instance, master_name, node) (
+                              redis_sentinel_node_up == 1
+                            ),
+                            "scope", "$1", "master_name", "(.+)"
+                          )
+                        )
+                        * on (namespace, env, environment, team, scope) group_left ()
+                          max by (namespace, env, environment, team, scope) (
+                            (
+                              ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                              - on (namespace, env, environment, team, job, instance) group_left ()
+                                max by (namespace, env, environment, team, job, instance) (
+                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                )
+                            )
+                            or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                          )
+                      )
+                      >= on (namespace, env, environment, team, target_site) group_left ()
+                        max by (namespace, env, environment, team, target_site) (
+                          (
+                            (
+                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                              - on (namespace, env, environment, team, job, instance) group_left ()
+                                max by (namespace, env, environment, team, job, instance) (
+                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                )
+                            )
+                            or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                          ) - 2
+                        )
+                    )
+                    unless on (namespace, env, environment, team, target_site)
+                      site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                  )
+                )
+              )
+            )
+            and on (namespace, env, environment, team, target_site) (
+              (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+            )
+          )
+
       - record: redis:failed_machine:redis_no_master
         expr: >-
           group by (namespace, env, environment, team, scope, failed_machine) (
@@ -45,29 +245,79 @@ groups:
             ) == 1
           )
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
-      # redis:failover_margin_seconds = 15.
+      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports. A master
+      # whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The site's other
+      # servers may take a moment longer to stop. Thresholds: redis:failover_margin_seconds = 15, redis:link_check_seconds =
+      # 45.
       - alert: RedisNoMaster
         expr: >-
           (
             (
-              min by (namespace, env, environment, team, service, scope) (
-                (
-                  ha_open_outage_seconds{service="redis",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+              (
+                min by (namespace, env, environment, team, service, scope) (
+                  (
+                    ha_open_outage_seconds{service="redis",exported_service=""}
+                    and time() - timestamp(ha_open_outage_seconds) < 90
+                  )
+                  or (redis:outage_seconds:old_exporters and time() - timestamp(redis:outage_seconds:old_exporters) < 90)
                 )
-                or (redis:outage_seconds:old_exporters and time() - timestamp(redis:outage_seconds:old_exporters) < 90)
+                and (
+                  max by (namespace, env, environment, team, service, scope) (
+                    ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ) == 0
+                )
               )
-              and (
+              > (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
-                ) == 0
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                ) + 15
               )
             )
-            > (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="redis",exported_service=""}
-              ) + 15
+            unless on (namespace, env, environment, team, scope) (
+              (redis:behind_link and time() - timestamp(redis:behind_link) < 90)
+              or (
+                group by (namespace, env, environment, team, scope, target_site) (
+                  ha_holder_info{service="redis",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  count by (namespace, env, environment, team, scope) (
+                    group by (namespace, env, environment, team, scope, target_site) (
+                      ha_holder_info{service="redis",exported_service=""}
+                    )
+                  ) == 1
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+                )
+                and on (namespace, env, environment, team) (
+                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+                )
+                unless on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+                unless (
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    ha_holder_info{service="redis",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, target_site)
+                    group by (namespace, env, environment, team, target_site) (
+                      (
+                        (
+                          postgres_ha_member_state{state=~"primary|read_only|standby"}
+                          and time() - timestamp(postgres_ha_member_state) < 90
+                        ) == 1
+                      )
+                      or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                      or (
+                        redis_sentinel_node_site_info
+                        and on (namespace, env, environment, team, master_name, node) (
+                          (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                        )
+                      )
+                    )
+                  and on (namespace, env, environment, team, scope) (
+                    ha_open_outage_seconds{service="redis",exported_service=""} > 45
+                  )
+                )
+              )
             )
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
@@ -259,6 +509,205 @@ groups:
             stop.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSplitBrain.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
+      # outage. Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:last_outage_low_seconds
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_low_seconds{service="redis",exported_service=""}
+              and (
+                (
+                  time()
+                  - (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                ) < 3600
+              )
+            )
+            or (
+              0 * ha_look_interval_seconds{service="redis",exported_service=""}
+              and on (namespace, env, environment, team, job, instance, service, scope) (
+                (
+                  0 * ha_look_interval_seconds{exported_service=""}
+                  + on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      (
+                        sentinel_exporter_start_time_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or sentinel_exporter_start_time_seconds
+                      or (
+                        (
+                          process_start_time_seconds{job="redis-sentinel"}
+                          - on (namespace, env, environment, team, job, instance) group_left ()
+                            max by (namespace, env, environment, team, job, instance) (
+                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                            )
+                        )
+                        or process_start_time_seconds{job="redis-sentinel"}
+                      )
+                    )
+                )
+                < on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (
+                      ha_last_outage_start_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                  )
+              )
+            )
+          )
+
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series.
+      - record: redis:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{exported_service=""}
+          )
+          and (
+            (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+          and (
+            redis:last_outage_low_seconds offset 90s
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+
+      - record: redis:failed_machine:redis_rto_missed
+        expr: >-
+          group by (namespace, env, environment, team, scope, failed_machine) (
+            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+          )
+          and on (namespace, env, environment, team, failed_machine) (
+            count by (namespace, env, environment, team, failed_machine) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) > 1
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) == 1
+          )
+
+      # Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
+      - alert: RedisRtoMissed
+        expr: >-
+          (
+            (
+              (
+                (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_open_outage_seconds{service="redis",exported_service=""}
+                    and time() - timestamp(ha_open_outage_seconds) < 90
+                  )
+                  and (
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                    ) == 0
+                  )
+                )
+                > max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+              )
+              or (
+                (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
+                > max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+              )
+              or (
+                max_over_time(redis:last_outage_low_seconds[1h])
+                and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
+              )
+            )
+            unless on (namespace, env, environment, team, scope) (
+              (
+                max_over_time(redis:behind_link[65m]) + 90
+                >= max by (namespace, env, environment, team, scope) (
+                  timestamp(ha_open_outage_seconds{service="redis",exported_service=""})
+                  or (
+                    (
+                      ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                  )
+                )
+              )
+              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+            )
+          )
+          * on (namespace, env, environment, team, scope) group_left (failed_machine)
+            topk by (namespace, env, environment, team, scope) (
+              1,
+              (redis:failed_machine:redis_rto_missed and time() - timestamp(redis:failed_machine:redis_rto_missed) < 90)
+              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+                or max_over_time(redis:last_outage_low_seconds[1h])
+              )
+            )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the objective{{
+            range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
+            follow RedisNoMaster. This alert is for reporting.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRtoMissed.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
@@ -1377,55 +1826,68 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
+      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
       # redis:shared_address_seconds = 900.
       - alert: RedisNoExporter
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              (
-                last_over_time(redis_sentinel_answering_sentinels[1d])
-                or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-              )
-              unless on (job, instance) (
-                (redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes)
+            (
+              group by (namespace, env, environment, team) (
+                (
+                  last_over_time(redis_sentinel_answering_sentinels[1d])
+                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                )
                 unless on (job, instance) (
-                  up == 0
-                  or (
-                    (
-                      300
-                      * count_over_time(
-                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (redis_sentinel_answering_sentinels)) > 1)[1d:5m]
-                      )
-                    ) > 900
+                  (redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes)
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (redis_sentinel_answering_sentinels)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+                or (
+                  sentinel_exporter_build_info{job="redis-sentinel"}
+                  and on (namespace, env, environment, team, job, instance) (
+                    last_over_time(redis_sentinel_answering_sentinels[1d])
+                    or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
                   )
                 )
               )
             )
-            unless on (namespace, env, environment, team) (
-              redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-              or (
-                sentinel_exporter_build_info{job="redis-sentinel"}
-                and on (namespace, env, environment, team, job, instance) (
-                  last_over_time(redis_sentinel_answering_sentinels[1d])
-                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-                )
+            or (
+              group by (namespace, env, environment, team) (up{job="redis-sentinel"})
+              unless on (namespace, env, environment, team) (
+                up{job="redis-sentinel"} == 1 or redis_sentinel_answering_sentinels
+                or redis_sentinel_replication_lag_objective_bytes
+              )
+            )
+            or (
+              absent(up{job="redis-sentinel"})
+              unless on () (
+                last_over_time(redis_sentinel_answering_sentinels[1d])
+                or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
               )
             )
           )
-          or (
-            group by (namespace, env, environment, team) (up{job="redis-sentinel"})
-            unless on (namespace, env, environment, team) (
-              up{job="redis-sentinel"} == 1 or redis_sentinel_answering_sentinels
-              or redis_sentinel_replication_lag_objective_bytes
+          unless (
+            count by (namespace, env, environment, team) (
+              label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, exporter_host) (
+                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              )
             )
-          )
-          or (
-            absent(up{job="redis-sentinel"})
-            unless on () (
-              last_over_time(redis_sentinel_answering_sentinels[1d])
-              or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-            )
+            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
           )
         for: 90s
         keep_firing_for: 2m
@@ -1851,187 +2313,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_low_seconds{service="redis",exported_service=""}
-              and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                  )
-                ) < 3600
-              )
-            )
-            or (
-              0 * ha_look_interval_seconds{service="redis",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
-                (
-                  0 * ha_look_interval_seconds{exported_service=""}
-                  + on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="redis-sentinel"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="redis-sentinel"}
-                      )
-                    )
-                )
-                < on (namespace, env, environment, team, service, scope) group_left ()
-                  max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                  )
-              )
-            )
-          )
-
-      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
-      # exporters' series.
-      - record: redis:missed_outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
-          and (
-            (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
-            )
-          )
-          and (
-            redis:last_outage_low_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
-            )
-          )
-
-      - record: redis:failed_machine:redis_rto_missed
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
-
-      # Thresholds: redis:event_window_seconds = 3600.
-      - alert: RedisRtoMissed
-        expr: >-
-          (
-            (
-              (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_open_outage_seconds{service="redis",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
-                )
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
-                  ) == 0
-                )
-              )
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="redis",exported_service=""}
-              )
-            )
-            or (
-              (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="redis",exported_service=""}
-              )
-            )
-            or (
-              max_over_time(redis:last_outage_low_seconds[1h])
-              and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
-            )
-          )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_rto_missed and time() - timestamp(redis:failed_machine:redis_rto_missed) < 90)
-              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_rto_objective_seconds{service="redis",exported_service=""}
-                )
-                or max_over_time(redis:last_outage_low_seconds[1h])
-              )
-            )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-          master_name: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the objective{{
-            range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
-            follow RedisNoMaster. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low
@@ -2222,6 +2503,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-4
+    interval: 15s
+    rules:
       # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted
@@ -2737,21 +3021,30 @@ groups:
       - alert: RedisExporterDown
         expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (up{job="redis-sentinel"}) == 0
-            and on (namespace, env, environment, team, job) up{job="redis-sentinel"} == 1
-          )
-          or (
             (
-              max by (namespace, env, environment, team, job, instance) (
-                up
-                and on (namespace, env, environment, team, job, instance) (
-                  last_over_time(redis_sentinel_answering_sentinels[1d])
-                  or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
-                )
-              ) == 0
+              max by (namespace, env, environment, team, job, instance) (up{job="redis-sentinel"}) == 0
+              and on (namespace, env, environment, team, job) up{job="redis-sentinel"} == 1
             )
-            and on (namespace, env, environment, team) (
-              redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+            or (
+              (
+                max by (namespace, env, environment, team, job, instance) (
+                  up
+                  and on (namespace, env, environment, team, job, instance) (
+                    last_over_time(redis_sentinel_answering_sentinels[1d])
+                    or last_over_time(redis_sentinel_replication_lag_objective_bytes[1d])
+                  )
+                ) == 0
+              )
+              and on (namespace, env, environment, team) (
+                redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+              )
+            )
+          )
+          unless on (namespace, env, environment, team, job, instance) (
+            label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
             )
           )
         for: 5m
@@ -2939,6 +3232,15 @@ groups:
   - name: redis-sentinel-renamed-labels
     interval: 5s
     rules:
+      - record: ha_active
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_active{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_active) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_cause_info
         expr: >-
           max without (exported_service) (
@@ -2957,6 +3259,15 @@ groups:
             )
           )
 
+      - record: ha_holder_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_holder_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_holder_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
@@ -2967,11 +3278,51 @@ groups:
             )
           )
 
+      - record: ha_last_outage_low_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_last_outage_low_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_last_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_look_interval_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
             label_replace(
               ha_open_outage_seconds{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_open_outage_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_open_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_open_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -3019,15 +3370,6 @@ groups:
   - name: redis-sentinel-renamed-labels-normal
     interval: 15s
     rules:
-      - record: ha_active
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
@@ -3100,36 +3442,6 @@ groups:
             label_replace(
               ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and time() - timestamp(ha_last_failover_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_last_outage_low_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_look_interval_seconds
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_look_interval_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -784,6 +784,157 @@ groups:
   - name: site-probe-normal
     interval: 15s
     rules:
+      # Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.
+      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - record: site:unreached_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(site:unreached_since_timestamp_seconds[1m])
+            or (
+              time()
+              * (
+                (
+                  max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                  )
+                ) == 1
+              )
+            )
+          )
+          and on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 1
+          )
+          and on (namespace, env, environment, team, target_site) (
+            (
+              (
+                group by (namespace, env, environment, team, target_site) (
+                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  postgres_ha_member_up or redis_sentinel_node_site_info
+                )
+                unless on (namespace, env, environment, team, target_site) (
+                  (
+                    site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                    and time() - timestamp(site_check_failure_info) < 90
+                  )
+                  or (
+                    max by (namespace, env, environment, team, job, instance, target_site) (
+                      site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                      and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                    )
+                    unless (
+                      max by (namespace, env, environment, team, job, instance, target_site) (
+                        site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                      )
+                      <= max by (namespace, env, environment, team, job, instance, target_site) (
+                        site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                        and on (namespace, env, environment, team, job, instance, target_site, check)
+                          site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                      )
+                    )
+                  )
+                )
+              )
+              or (
+                group by (namespace, env, environment, team, target_site) (
+                  postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                )
+                and on (namespace, env, environment, team, target_site)
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    label_replace(
+                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                      and time() - timestamp(ha_cause_info) < 90,
+                      "target_site", "$1", "who", "(.+)"
+                    )
+                  )
+                unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+              )
+            )
+            unless group by (namespace, env, environment, team, target_site) (
+              (
+                (
+                  postgres_ha_member_state{state=~"primary|read_only|standby"}
+                  and time() - timestamp(postgres_ha_member_state) < 90
+                ) == 1
+              )
+              or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+              or (
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, master_name, node) (
+                  (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                )
+              )
+            )
+          )
+
+      # A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell
+      # silent. This alert outlasts those that it holds back. Thresholds: site:link_patience_seconds = 30.
+      - alert: SiteLinkDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site) (
+              (
+                site_check_last_success_timestamp_seconds{check="public"}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or site_check_last_success_timestamp_seconds{check="public"}
+            )
+            - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
+              site:unreached_since_timestamp_seconds and time() - timestamp(site:unreached_since_timestamp_seconds) < 90
+            )
+          ) > 30
+        keep_firing_for: 3m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: the link to this site is down, and the site still serves its users; do not promote
+          description: >-
+            The site responds at its public address, but its servers do not respond from here{{ with printf
+            "site_check_cause_info{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check" }} ({{ first . |
+            label "check" }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication
+            between the sites has stopped. Check the tunnel from both ends.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLinkDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteAddressDown
         expr: >-
@@ -1039,6 +1190,11 @@ groups:
               )
             ) == 0
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 2m
         labels:
@@ -1147,7 +1303,12 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - alert: SiteVpnDown
-        expr: max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
+        expr: >-
+          max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1238,41 +1399,54 @@ groups:
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
+      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
       # site:shared_address_seconds = 900.
       - alert: SiteNoExporter
         expr: >-
           (
-            group by (namespace, env, environment, team) (
-              last_over_time(site_down_objective_seconds[1d])
-              unless on (job, instance) (
-                site_down_objective_seconds
+            (
+              group by (namespace, env, environment, team) (
+                last_over_time(site_down_objective_seconds[1d])
                 unless on (job, instance) (
-                  up == 0
-                  or (
-                    (
-                      300
-                      * count_over_time(
-                        (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (site_down_objective_seconds)) > 1)[1d:5m]
-                      )
-                    ) > 900
+                  site_down_objective_seconds
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (site_down_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
                   )
                 )
               )
-            )
-            unless on (namespace, env, environment, team) (
-              site_down_objective_seconds
-              or (
-                sentinel_exporter_build_info{job="site-probe"}
-                and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
+              unless on (namespace, env, environment, team) (
+                site_down_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="site-probe"}
+                  and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
+                )
               )
             )
+            or (
+              group by (namespace, env, environment, team) (up{job="site-probe"})
+              unless on (namespace, env, environment, team) (up{job="site-probe"} == 1 or site_down_objective_seconds)
+            )
+            or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
           )
-          or (
-            group by (namespace, env, environment, team) (up{job="site-probe"})
-            unless on (namespace, env, environment, team) (up{job="site-probe"} == 1 or site_down_objective_seconds)
+          unless (
+            count by (namespace, env, environment, team) (
+              label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, exporter_host) (
+                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              )
+            )
+            == count by (namespace, env, environment, team) (up{job="site-probe"})
           )
-          or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1462,6 +1636,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: site-probe-normal-2
+    interval: 15s
+    rules:
       # Thresholds: site:event_window_seconds = 3600.
       - record: site:last_outage_low_seconds
         expr: >-
@@ -1749,16 +1926,26 @@ groups:
       - alert: SiteExporterDown
         expr: >-
           (
-            max by (namespace, env, environment, team, job, instance) (up{job="site-probe"}) == 0
-            and on (namespace, env, environment, team, job) up{job="site-probe"} == 1
-          )
-          or (
             (
-              max by (namespace, env, environment, team, job, instance) (
-                up and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
-              ) == 0
+              max by (namespace, env, environment, team, job, instance) (up{job="site-probe"}) == 0
+              and on (namespace, env, environment, team, job) up{job="site-probe"} == 1
             )
-            and on (namespace, env, environment, team) site_down_objective_seconds
+            or (
+              (
+                max by (namespace, env, environment, team, job, instance) (
+                  up
+                  and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
+                ) == 0
+              )
+              and on (namespace, env, environment, team) site_down_objective_seconds
+            )
+          )
+          unless on (namespace, env, environment, team, job, instance) (
+            label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
           )
         for: 5m
         keep_firing_for: 2m

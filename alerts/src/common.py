@@ -3,6 +3,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from between_sites import targets_on_silent_sites
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
@@ -116,13 +117,15 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         why="""
             Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
             day. An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address
-            was in several environments at once. Another program's target in this job does not replace an exporter.""",
+            was in several environments at once. Another program's target in this job does not replace an exporter.
+            One that was lost with its site, or is behind a broken link, is a detail of that alert for a day.""",
         expr=f"""
-            group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
+            (group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
               ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or {shared_address})))
             unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
-            or (absent(up{{job="{job}"}}) unless on () ({lately}))""",
+            or (absent(up{{job="{job}"}}) unless on () ({lately})))
+            unless on () count({targets_on_silent_sites(job)}) == count(up{{job="{job}"}})""",
         summary=f"{job}: no exporter responds",
         description=f"""
                    Prometheus cannot scrape any exporter of this kind, or has no target for it. {unwatched} not
@@ -139,8 +142,9 @@ def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
             One of several exporters is down. If all are, {begin}NoExporter fires instead. In another job, an exporter is
             recognised by its series of the last day.""",
         expr=f"""
-            max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
-            or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker})""",
+            (max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
+            or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker}))
+            unless on (job, instance) {targets_on_silent_sites(job)}""",
         summary="{{ $labels.instance }}: the exporter does not respond",
         description=f"Another exporter still monitors the service, but only from {left}",
         dashboard=OVERVIEW)

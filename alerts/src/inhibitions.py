@@ -34,6 +34,12 @@ INHIBITIONS = [
                ("pg_cluster",)),
     Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", component="redis"',
                ("master_name",)),
+    Inhibition('alertname="SiteLinkDown"',
+               'alertname=~"(Postgres|Redis|Backup|Site).+", priority=~"P1|P2", alertname!~"SiteLinkDown|SiteCertificateExpiring", ' + OURS,
+               ("site",), "A broken link hides all servers of the other site."),
+    Inhibition('alertname="SiteLinkDown"',
+               'alertname=~"PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible'
+               '|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"'),
     Inhibition('alertname="SiteFailoverAwaited"',
                'alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking'
                '|RedisNoSentinelAnswers"', (),

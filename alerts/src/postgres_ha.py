@@ -1,4 +1,5 @@
 """The rules of alerts/postgres-ha.yml."""
+from between_sites import SILENT_LEADERS, behind_link, outage_behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -47,8 +48,11 @@ BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q
     {{ end }}holds a lock{{ range printf "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q})"
     .Labels.pg_cluster .Labels.member | query }} ({{ .Value | humanizeDuration }} old){{ end }}{{ end }}"""
 
+SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
+
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
+CUT_OFF = {"SiteLinkDown": "target_site"}
 
 RULES: list[Rule] = [
     freshness("postgres"),
@@ -129,12 +133,14 @@ RULES: list[Rule] = [
     define(
         "postgres:member_writable:fresh",
         expr="max by (pg_cluster, target_site, member) (fresh(postgres_ha_member_writable))"),
+    *behind_link("postgres", SILENT_LEADERS),
     alert(
         "PostgresNoLeader", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"}
             > on (scope) group_left () postgres:promotion_patience_seconds
-            unless on (scope) postgres:planned_outage >= time()""",
+            unless on (scope) postgres:planned_outage >= time()
+            unless on (scope) postgres:behind_link""",
         summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}" + CAUSES
         + BLOCKER.replace("$labels.pg_cluster", "$labels.scope"),
         description="""
@@ -166,19 +172,23 @@ RULES: list[Rule] = [
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
             and on (scope) ha_cause_info{service="postgres",cause="only_by_hand"}
             unless on (scope) ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over"}
+            unless on (scope) postgres:behind_link
             unless on (scope) (
               postgres:planned_outage >= time()
               unless on (scope) label_replace(
                 fresh(ALERTS{alertname="SiteLost"}), "scope", "$1", "pg_cluster", "(.+)")
             )""",
         summary="""
-            {{ $labels.scope }}: writes fail and there is no automatic failover{{ range printf "group by (who)
-            (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query }}; promote {{
-            .Labels.who }}{{ range printf "postgres:loss_if_promoted_seconds{pg_cluster=%q,member=%q}" $labels.scope
-            .Labels.who | query }}, which loses about {{ .Value | humanizeDuration }} of writes{{ end }}{{ end }}""",
+            {{ $labels.scope }}: {{ with printf "ha_cause_info{service='postgres',cause='site_silent',scope=%q} unless on (who)
+            label_replace(ha_service_up{service='site'} == 0, 'who', '$1', 'scope', '(.+)')" $labels.scope | query }}site {{ first .
+            | label "who" }} or the link to it is down; check by another path that its leader is off before you promote{{ range """
+        + SUCCESSORS + """ }} {{ .Labels.who }}{{ end }}{{ else }}writes fail and there is no automatic failover{{ range """
+        + SUCCESSORS + """ }}; promote {{ .Labels.who }} once the old leader is off{{ range printf
+            "postgres:loss_if_promoted_seconds{pg_cluster=%q,member=%q}" $labels.scope .Labels.who | query }}, which loses about {{
+            .Value | humanizeDuration }} of writes{{ end }}{{ end }}{{ end }}""",
         description="""
-            The leader's site is down, or none of its members can be promoted. If it will not return soon, promote the
-            member on the other site as the runbook describes. First make sure that the old leader is switched off.""",
+            Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its console
+            or its provider that it is off and stays off. Then promote the other site as the runbook describes.""",
         dashboard=FAILOVER, of="scope"),
 
     define(
@@ -402,7 +412,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | CUT_OFF),
 
     record(
         "postgres:healthy_members:count",
@@ -513,7 +523,7 @@ RULES: list[Rule] = [
             If the leader's site were lost now, all writes since then would be lost with it. Check the link between the
             sites, then the members on this site.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by={"SiteLost": ON_ITS_SITE}),
+        covered_by={"SiteLost": ON_ITS_SITE} | CUT_OFF),
 
     record(
         "postgres:site_prospective_loss_seconds:fresh",
@@ -552,7 +562,8 @@ RULES: list[Rule] = [
             allows. Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresReplicationLag|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | CUT_OFF
+        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", site=TARGET_SITE,
@@ -625,9 +636,9 @@ RULES: list[Rule] = [
         description="""
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
             steps down after about ttl seconds. No member can be promoted until etcd is back.
-            Start the etcd members that have stopped.""",
+            The status page and the runbook say what to start.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE} | CUT_OFF),
     alert(
         "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
         expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",
@@ -636,7 +647,7 @@ RULES: list[Rule] = [
             No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
             defragment etcd first.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE} | CUT_OFF),
 
     alert(
         "PostgresDcsMemberDown", P2, for_="5m", site=TARGET_SITE,
@@ -913,7 +924,8 @@ RULES: list[Rule] = [
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
             exporters of all sites can reach. The status page says what to do.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        covered_by=NO_LEADER | CUT_OFF
+        | {"PostgresNobodyLooking": "pg_cluster", "PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     *no_exporter("Postgres", "postgres-ha", MARKER, "PostgreSQL is"),
 
@@ -1050,7 +1062,7 @@ RULES: list[Rule] = [
     *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"'),
     alert(
         "PostgresRtoMissed", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr=f"max by (scope) {rto_missed('postgres')}",
+        expr=f"max by (scope) {rto_missed('postgres')} unless on (scope) {outage_behind_link('postgres')}",
         summary="""
             {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than
             the objective""",

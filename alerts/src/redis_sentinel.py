@@ -1,6 +1,7 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
+from between_sites import SERVERS_RESPOND, behind_link, outage_behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -94,11 +95,41 @@ RULES: list[Rule] = [
         expr="""
             group by (job, instance, sentinel, master_name) (last_over_time(redis_sentinel_view_quorum[10m]))
             * on (job, instance, master_name) group_left (deployment) redis_sentinel_deployment_info"""),
+    record(
+        "redis:master_site",
+        why="The site of the master, or of the last one.",
+        expr="""
+            group by (scope, target_site) (
+              ha_holder_info{service="redis"} and on (job, instance, scope, holder) ha_active{service="redis"} == 1)
+            or on (scope) last_over_time(redis:master_site[5m]) and on (scope) ha_look_interval_seconds{service="redis"}"""),
+    define(
+        "redis:silent_masters",
+        expr="""
+            redis:master_site unless on (scope, target_site) label_replace(
+              redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
+              "scope", "$1", "master_name", "(.+)")"""),
+    *behind_link("redis", "redis:silent_masters"),
+    define(
+        "redis:lost_with_its_site",
+        why="""
+            A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The site's
+            other servers may take a moment longer to stop.""",
+        expr=f"""
+            group by (scope, target_site) (ha_holder_info{{service="redis"}})
+            and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{{service="redis"}})) == 1
+            and on (target_site) redis:site_up:fresh == 0
+            and on () redis:site_up:fresh == 1
+            unless on (target_site) site_http_status_code{{check="public"}}
+            unless on (scope, target_site) (
+              group by (scope, target_site) (ha_holder_info{{service="redis"}})
+              and on (target_site) {SERVERS_RESPOND}
+              and on (scope) ha_open_outage_seconds{{service="redis"}} > scalar(redis:link_check_seconds))"""),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
         expr="""
             redis:open_outage_seconds:fresh
-            > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)""",
+            > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
+            unless on (scope) (redis:behind_link or redis:lost_with_its_site)""",
         summary="""
             {{ $labels.scope }}: {{ if printf "ha_cause_info{service='redis',scope=%q,cause=~'""" + NEW_CLIENTS + """'}"
             $labels.scope | query }}new clients have failed{{ else }}no writable master{{ end }} for {{ $value |
@@ -783,7 +814,7 @@ RULES: list[Rule] = [
     *last_outage("redis", "redis-sentinel", 'service="redis"'),
     alert(
         "RedisRtoMissed", P2, labels={"master_name": "{{ $labels.scope }}"},
-        expr=rto_missed("redis"),
+        expr=f"{rto_missed('redis')} unless on (scope) {outage_behind_link('redis')}",
         summary="""
             {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the
             objective""",

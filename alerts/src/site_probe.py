@@ -1,4 +1,5 @@
 """The rules of alerts/site-probe.yml."""
+from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
 from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     name_conflict, needs_attention, no_exporter, nothing_shared, reported_outage)
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
@@ -49,6 +50,8 @@ RULES: list[Rule] = [
     threshold("site:database_margin_seconds", 30, """
         How long after a database's RTO its own page may arrive, which then holds back the page of a site that responds."""),
 
+    threshold("site:link_patience_seconds", 30, "How long a site must serve its users while its servers do not respond from here."),
+
     threshold("site:failure_ratio", 0.05, """
         The share of requests that may fail while others are served. It is compared with the lower bound of the measured
         share."""),
@@ -58,13 +61,10 @@ RULES: list[Rule] = [
 
     # Faults that were measured.
 
-    define("site:verdicts", 'label_replace(fresh(ha_service_up{service="site",scope!="all"}), "target_site", "$1", "scope", "(.+)")'),
     define(
         "site:up",
         why="An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.",
-        expr="""
-            max by (target_site) (site:verdicts unless on (job, instance, target_site) site_observer_info)
-            or max by (target_site) (site:verdicts)"""),
+        expr=SITE_UP),
     record("site:up:fresh", "site:up"),
     define(
         "site:all_down",
@@ -158,15 +158,7 @@ RULES: list[Rule] = [
     define(
         "site:inhabited:fresh",
         why="If servers on the site respond to other exporters, only the site's entry point is down.",
-        expr="""
-            group by (target_site) (
-              fresh(postgres_ha_member_state{state=~"primary|read_only|standby"}) == 1
-              or
-              fresh(postgres_ha_etcd_up) == 1
-              or
-              redis_sentinel_node_site_info and on (master_name, node)
-              fresh(redis_sentinel_node_up) == 1
-            )"""),
+        expr=SERVERS_RESPOND),
     define(
         "site:lost_seconds:fresh",
         why="The site must have been active, or all sites must be down.",
@@ -192,6 +184,29 @@ RULES: list[Rule] = [
         description="""
             Neither the checks of the site nor its database servers get a response. The alerts on the consequences are
             held back. SiteDown or SitesDown reports the loss.""",
+        dashboard=FAILOVER),
+
+    record(
+        "site:unreached_since_timestamp_seconds",
+        why="Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.",
+        expr=f"""
+            (last_over_time(site:unreached_since_timestamp_seconds[1m]) or time() * (site:up == 1))
+            and on (target_site) site:up == 1
+            and on (target_site) {UNREACHED}"""),
+    alert(
+        "SiteLinkDown", P1, keep="3m", site=TARGET_SITE,
+        why="""
+            A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell silent.
+            This alert outlasts those that it holds back.""",
+        expr="""
+            max by (target_site) (true_time(site_check_last_success_timestamp_seconds{check="public"}))
+            - on (target_site) site:unreached_since_timestamp_seconds > scalar(site:link_patience_seconds)""",
+        summary="{{ $labels.target_site }}: the link to this site is down, and the site still serves its users; do not promote",
+        description="""
+            The site responds at its public address, but its servers do not respond from here{{ with printf
+            "site_check_cause_info{target_site=%q}" $labels.target_site | query | sortByLabel "check" }} ({{ first . | label "check"
+            }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication between the sites has
+            stopped. Check the tunnel from both ends.""",
         dashboard=FAILOVER),
 
     record(
@@ -504,7 +519,7 @@ RULES: list[Rule] = [
         summary=AT_SITE + """{{ $labels.check }} fails{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site"}),
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
@@ -530,7 +545,7 @@ RULES: list[Rule] = [
         description="""
             No traffic passes through the tunnel. Replication and monitoring between the sites have stopped, and the
             standby falls behind.""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
     # Blindness: the state is unknown.
 

@@ -358,8 +358,8 @@ PostgresPoolNearLimit:
 PostgresPromoteByHand:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    The leader's site is down, or none of its members can be promoted. If it will not return soon, promote the member on
-    the other site as the runbook describes. First make sure that the old leader is switched off.
+    Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
+    console or its provider that it is off and stays off. Then promote the other site as the runbook describes.
 PostgresReadRouteDown:
   dashboard: sentinel-component-health?var-scope={scope}
   description: >-
@@ -707,6 +707,11 @@ SiteFailoverUnexpected:
   description: >-
     Within the last hour the public name moved to this site, although the previous site passed the DNS provider's check.
     The record was changed manually, or the provider gets other results than the exporter.
+SiteLinkDown:
+  dashboard: sentinel-failover
+  description: >-
+    The site responds at its public address, but its servers do not respond from here. A promotion would create a second
+    leader. Replication between the sites has stopped. Check the tunnel from both ends.
 SiteLost:
   dashboard: sentinel-failover
   description: >-

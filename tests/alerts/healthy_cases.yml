@@ -35,6 +35,8 @@ false-alarms/redis_busy_setups.py:
 false-alarms/dns_incidents.py:
   dns_healthy_address_moves: [PiholesDown]
   dns_healthy_replica_ignores_exporter: [PiholeNobodyLooking]
+false-alarms/site_advice.py:
+  site_advice_link_restarts: [SiteLinkDown]
 false-alarms/site_incidents.py:
   site_incident_secondary_late: [SiteUnreachable, SiteClientsNotServed]
   site_healthy_slow_page: [SiteCheckDown]

@@ -247,7 +247,7 @@ tests:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, site: all, severity: critical,
                          priority: P0, component: postgres}
             exp_annotations:
-              summary: "a: writes fail and there is no automatic failover; promote pgc1, which loses about 2s of writes"
+              summary: "a: writes fail and there is no automatic failover; promote pgc1 once the old leader is off, which loses about 2s of writes"
       - {eval_time: 10m, alertname: PostgresPromoteByHand}
 
   - name: "PostgresWriteRouteDown: a fires after 30 s; b no leader, c two observers, d missing route,

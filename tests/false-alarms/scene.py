@@ -67,11 +67,11 @@ class Scene:
 
     def watch(self, kind: str, config: Optional[Config], client: Optional[Client] = None, *, healthy: bool = True,
               on: Optional[Host] = None, scrape_seconds: int = 5, thresholds: Optional[Mapping[str, float]] = None,
-              **options: Any) -> None:
+              beside: Sequence[Exporter] = (), **options: Any) -> None:
         """Starts KIND-exporter and Prometheus. If the service is `healthy`, it waits until both and the client see that.
 
         The exporter runs `on` the observer by default, with the `options` of Exporter. `thresholds` are those of
-        sentinel-rules.
+        sentinel-rules. Prometheus also scrapes the exporters `beside` it.
         """
         self.client = client
         self._start_exporter = functools.partial(Exporter, on or self.observer, f"{self.network.build}/{kind}-exporter", **options)
@@ -80,7 +80,7 @@ class Scene:
         if self.checks_memory:
             self.restarted = self._start_exporter(config, port=None)
         rules = write_rules(self.observer, thresholds or {})
-        self.prometheus = Prometheus(self.observer, watching([self.exporter], rules, scrape_seconds))
+        self.prometheus = Prometheus(self.observer, watching([self.exporter, *beside], rules, scrape_seconds))
         if healthy:
             until("the exporters report the service as up",
                   lambda: all(map(sees_service_up, filter(None, (self.exporter, self.restarted)))), 60)

@@ -43,6 +43,20 @@ spec:
         - {name: alertname, matchType: "=~", value: "Redis.+"}
         - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
+    # A broken link hides all servers of the other site.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLinkDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Backup|Site).+"}
+        - {name: priority, matchType: "=~", value: "P1|P2"}
+        - {name: alertname, matchType: "!~", value: "SiteLinkDown|SiteCertificateExpiring"}
+        - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
+      equal: ["namespace", "env", "environment", "team", "site"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteLinkDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"}
+      equal: ["namespace", "env", "environment", "team"]
     # The write port, and possibly all servers that an exporter knows, were on the lost site.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteFailoverAwaited"}

@@ -19,6 +19,13 @@ inhibit_rules:
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'master_name!=""']
     target_matchers: ['alertname=~"Redis.+"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
+  # A broken link hides all servers of the other site.
+  - source_matchers: ['alertname="SiteLinkDown"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Backup|Site).+"', 'priority=~"P1|P2"', 'alertname!~"SiteLinkDown|SiteCertificateExpiring"', 'component=~"postgres|redis|dns|backup|site"']
+    equal: ["namespace", "env", "environment", "team", "site"]
+  - source_matchers: ['alertname="SiteLinkDown"']
+    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"']
+    equal: ["namespace", "env", "environment", "team"]
   # The write port, and possibly all servers that an exporter knows, were on the lost site.
   - source_matchers: ['alertname="SiteFailoverAwaited"']
     target_matchers: ['alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking|RedisNoSentinelAnswers"']

@@ -1,0 +1,104 @@
+"""Tells a lost site from a broken link to it, for the rules of all exporters. Only site-probe reaches a site by another path."""
+from rule import Rule, record, threshold
+
+# An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+_VERDICTS = 'label_replace(fresh(ha_service_up{service="site",scope!="all"}), "target_site", "$1", "scope", "(.+)")'
+SITE_UP = f"""(
+    max by (target_site) ({_VERDICTS} unless on (job, instance, target_site) site_observer_info)
+    or max by (target_site) ({_VERDICTS}))"""
+# The sites on which a server responds to an exporter.
+SERVERS_RESPOND = """group by (target_site) (
+    fresh(postgres_ha_member_state{state=~"primary|read_only|standby"}) == 1
+    or
+    fresh(postgres_ha_etcd_up) == 1
+    or
+    redis_sentinel_node_site_info and on (master_name, node)
+    fresh(redis_sentinel_node_up) == 1)"""
+# The clusters whose leader is on a site where nothing responds.
+SILENT_LEADERS = """group by (scope, target_site) (label_replace(
+    fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "$1", "who", "(.+)"))"""
+LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
+
+# The user's own checks of a site usually go through the link.
+_OWN = 'check!~"public|provider"'
+_NO_RESPONSE = "connect_.*|unreachable"
+_SILENT_CHECKS = f'site_check_failure_info{{{_OWN},reason=~"{_NO_RESPONSE}"}}'
+_PASSED = f"site_check_last_success_timestamp_seconds{{{_OWN}}}"
+# A check proves that the link works only if it passed this long after another request went unanswered.
+_CHECK_MARGIN_SECONDS = 15
+_OUTAGE_MARGIN_SECONDS = 2
+_BY_OBSERVER = "max by (job, instance, target_site)"
+_CHECKS_RESPOND = f"""(
+    fresh(site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}})
+    or {_BY_OBSERVER} (fresh({_PASSED}))
+      unless {_BY_OBSERVER} ({_PASSED} - {_CHECK_MARGIN_SECONDS})
+        <= {_BY_OBSERVER} ({_PASSED} and on (job, instance, target_site, check) {_SILENT_CHECKS}))"""
+# A refusal is no sign of a broken link, because it usually comes from the server's machine.
+_LEADER_TIMES_OUT = f"""(
+    group by (target_site) (postgres_ha_member_state{{state=~"timeout|unreachable"}} == 1)
+    and on (target_site) {SILENT_LEADERS}
+    unless on (target_site) site_check_up{{{_OWN}}})"""
+# The sites from which nothing arrives, although they have servers. If such a site serves its users, the link to it is down.
+UNREACHED = f"""(
+    (
+      group by (target_site) ({_SILENT_CHECKS})
+      and on (target_site) (postgres_ha_member_up or redis_sentinel_node_site_info)
+      unless on (target_site) {_CHECKS_RESPOND}
+      or {_LEADER_TIMES_OUT}
+    )
+    unless on (target_site) {SERVERS_RESPOND})"""
+
+
+def behind_link(service: str, silent: str) -> list[Rule]:
+    """Records SERVICE:behind_link: the scopes that are down only as seen from here, or may yet prove to be.
+
+    silent: the `scope` and `target_site` of each service whose active server is on a site where none of its servers responds."""
+    def at_most(seconds: str) -> str:
+        return f"""{silent} and on (scope) min by (scope) (ha_open_outage_seconds{{service="{service}"}})
+            <= scalar({service}:{seconds})"""
+
+    began = f'max by (scope) (true_time(ha_open_outage_start_timestamp_seconds{{service="{service}"}}))'
+    no_check_has_passed_since = f"""
+        {silent} * on (scope) group_left () {began}
+        >= on (target_site) group_left () max by (target_site) (true_time({_PASSED}) - {_OUTAGE_MARGIN_SECONDS})
+        unless on (target_site) site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}}"""
+    return [
+        threshold(f"{service}:link_check_seconds", 45, "How long site-probe's checks of a site may need to notice a broken link."),
+        threshold(f"{service}:link_alert_seconds", 180, "How long an outage behind a broken link waits for SiteLinkDown."),
+        record(f"{service}:site_up:fresh", SITE_UP),
+        record(
+            f"{service}:behind_link",
+            why="""
+                A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
+                outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the
+                time of the evaluation.""",
+            expr=f"""
+                time() * group by (scope) (
+                  (
+                    {silent} and on (target_site) {LINK_DOWN}
+                    or {at_most("link_alert_seconds")} and on (target_site) {UNREACHED}
+                    or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
+                  )
+                  and on (target_site) {service}:site_up:fresh == 1
+                )""")]
+
+
+def outage_behind_link(service: str) -> str:
+    """The scopes whose current or last outage was behind a broken link until its end."""
+    return f"""(
+        max_over_time({service}:behind_link[65m]) + scalar({service}:freshness_seconds)
+        >= on (scope) max by (scope) (
+          timestamp(ha_open_outage_seconds{{service="{service}"}})
+          or true_time(ha_last_outage_end_timestamp_seconds{{service="{service}"}}))
+        and on () last_over_time({LINK_DOWN}[65m]))"""
+
+
+def targets_on_silent_sites(job: str) -> str:
+    """The job's targets on the machine of a site that is lost or cut off. The site-probe exporter there has named its site."""
+    def with_host(series: str) -> str:
+        return f'label_replace({series}, "exporter_host", "$1", "instance", "(.+):[0-9]+")'
+
+    return f"""(
+        {with_host(f'up{{job="{job}"}}')} and on (exporter_host) (
+          {with_host("last_over_time(site_observer_info[1d])")}
+          and on (target_site) ALERTS{{alertname=~"SiteLost|SiteLinkDown"}}))"""

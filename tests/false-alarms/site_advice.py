@@ -1,0 +1,156 @@
+"""A lost site, and the faults that look like one from the other site. The operator promotes whenever the product says so."""
+import html
+import pathlib
+import re
+import time
+from typing import Callable
+
+from obedient import RiskyStep
+from rig import ROOT
+from rig.client import INTERVAL_SECONDS
+from rig.exporter import Exporter
+from rig.machines import Machine
+from rig.postgres import sql
+from rig.sites import RECORD
+from rig.two_sites import PUBLIC_ADDRESSES, TwoSites
+from rig.waiting import until
+from scene import Scene, setup
+
+PROCEDURE = pathlib.Path(ROOT, "alerts/runbooks/procedures/site-lost.md").read_text()
+PROMOTION = "PostgresPromoteByHand"
+# The words with which a text makes a promotion depend on the state of the old leader.
+FIRST_CHECK = r"once the old leader is off|that its leader is off|confirm"
+
+
+def commands_of_step(number: int, **values: str) -> list[str]:
+    """Returns the procedure's commands for Patroni, with the values in place of its words in capitals."""
+    step = re.search(rf"(?ms)^{number}\. .*?(?=^\d+\. |^## )", PROCEDURE)[0].replace("\\\n", "")
+    commands = re.findall(r"(?m)^ +(patronictl .*)", step.replace("/etc/patroni/config.yml", "patroni.yml"))
+    return [re.sub(r"\b[A-Z][A-Z-]+\b", lambda word: values[word[0].replace("-", "_")], command) for command in commands]
+
+
+def run(machine: Machine, command: str) -> None:
+    machine.run("sh", "-c", command)
+
+
+def watch(scene: Scene, has_site_probe: bool = True, has_own_checks: bool = True) -> TwoSites:
+    sites = TwoSites(scene.network)
+    program = scene.network.build + "/site-probe-exporter"
+    beside = [Exporter(scene.observer, program, sites.site_probe_config(has_own_checks))] if has_site_probe else []
+    peers = {"peers": {"urls": [f"http://{exporter.address}" for exporter in beside]}} if beside else {}
+    scene.watch("postgres-ha", sites.postgres_config() | peers, sites.client(), beside=beside, scrape_seconds=15)
+    if beside:
+        until("Prometheus knows that both sites are up", lambda: scene.prometheus.query('sum(ha_service_up{service="site"}) == 3'))
+
+    def promote(found: re.Match[str]) -> float:
+        run(sites.cloud, commands_of_step(3)[0])
+        stated = re.search(r"loses about ([\d.]+)(m?)s", found.string)
+        return (float(stated[1]) / (1000 if stated[2] else 1) if stated else 0) + INTERVAL_SECONDS  # "About" covers one write.
+
+    def is_safe(found: re.Match[str]) -> bool:
+        """The operator looks at the old leader's console only if the text asks for that."""
+        return not re.search(FIRST_CHECK, found.string) or not sites.home.pid("patroni")
+
+    scene.obey(RiskyStep("promote", r"(?<!not )promote pgc1", promote, is_safe), leaders=sites.leaders)
+    return sites
+
+
+def await_alert(scene: Scene, name: str) -> str:
+    return until(name + " fires", lambda: next(alert.text for alert in scene.alerts() if alert.name == name and alert.is_firing), 180)
+
+
+def await_service_page(scene: Scene, is_right: Callable[[str], object]) -> None:
+    """Waits for the first card of /service."""
+    def first_card() -> str:
+        card = re.search(r"(?s)<h1.*?</section>", scene.exporter.get("/service"))[0]
+        return " ".join(html.unescape(re.sub("<.*?>", " ", card)).split())
+
+    def check() -> bool:
+        assert is_right(card := first_card()), card
+        return True
+
+    until("/service leads with the deciding fact", check, 90)
+
+
+def cut_link(scene: Scene, has_own_checks: bool) -> TwoSites:
+    sites = watch(scene, has_own_checks=has_own_checks)
+    sites.cut_link()
+    await_alert(scene, "SiteLinkDown")
+    await_service_page(scene, lambda card: "link" in card and "not promote" in card)
+    return sites
+
+
+@setup(seconds=75, quiet="PostgresRtoMissed", up=1)
+def site_advice_link_restarts(scene: Scene) -> None:
+    """The link is away for 20 s, as when its router restarts."""
+    sites = watch(scene)
+    sites.cut_link()
+    until("20 s have passed", lambda: scene.exporter.scrape().get("ha_open_outage_seconds", service="postgres") > 20)
+    sites.repair_link()
+
+
+@setup(seconds=45, pages="SiteLinkDown", says="do not promote", quiet="PostgresRtoMissed", up=1)
+def site_advice_link_down(scene: Scene) -> None:
+    """The link drops all packets for longer than the RTO, while the leader's site serves its users."""
+    sites = cut_link(scene, has_own_checks=True)
+    until("the RTO has passed", lambda: scene.prometheus.query('ha_open_outage_seconds{service="postgres"} > 135'), pause=2)
+    sites.repair_link()
+
+
+@setup(seconds=20, pages="SiteLinkDown", says="do not promote")
+def site_advice_link_down_without_own_checks(scene: Scene) -> None:
+    """The link drops all packets, and site-probe requests only the public URL."""
+    cut_link(scene, has_own_checks=False)
+
+
+@setup(seconds=20, pages=PROMOTION, says="or the link to it is down; check by another path", up=0)
+def site_advice_link_down_without_site_probe(scene: Scene) -> None:
+    """The link drops all packets, and nothing can tell that from a lost site."""
+    watch(scene, has_site_probe=False).cut_link()
+    await_alert(scene, PROMOTION)
+
+
+@setup(seconds=60, pages=PROMOTION, may_page="PostgresNoLeader PostgresDataLost PostgresSiteWithoutStandby PostgresDcsWithoutQuorum",
+       follows="promote", up=1)
+def site_advice_only_database_lost(scene: Scene) -> None:
+    """Patroni and etcd die, while the link works and the site's health check needs no database."""
+    sites = watch(scene)
+    for service in ("patroni", "etcd"):
+        sites.home.kill(service)
+    await_alert(scene, PROMOTION)
+
+
+def lose_site(scene: Scene) -> TwoSites:
+    sites = watch(scene)
+    sites.home.lose_power()
+    await_alert(scene, "SiteDown")
+    sites.zone.point(RECORD, PUBLIC_ADDRESSES["cloud"])
+    since = time.monotonic()
+    until("the client writes again", lambda: scene.client.successes(since), 120)
+    return sites
+
+
+def position(machine: Machine) -> str:
+    return sql(machine.address, "select pg_last_wal_replay_lsn() where pg_is_in_recovery()")[0][0]
+
+
+@setup(seconds=20, follows="promote", up=1, may_page=f"SiteDown {PROMOTION} PostgresNoLeader PostgresDataLost")
+def site_advice_site_lost_and_back(scene: Scene) -> None:
+    """The leader's site loses power. The operator promotes the other one, and follows the procedure to its end."""
+    sites = lose_site(scene)
+    home, cloud = sites.home, sites.cloud
+    await_service_page(scene, lambda card: "cloud" in card and "stopped" in card)
+
+    del home.services["patroni"]  # Step 5.
+    home.boot()
+    keep_wal, follow = commands_of_step(7, CLOUD_MEMBER=cloud.address)
+    run(cloud, keep_wal)
+    until("the returned site's etcd takes the change", lambda: run(home, follow) or True, 60)
+    sites.clusters["on-premise"].start_patroni(home)
+    until("the old leader follows the new one", lambda: sites.streams(home))
+
+    run(cloud, commands_of_step(10, HAPROXY=home.address)[0])
+    until("both sites are standbys with the same position", lambda: position(home) == position(cloud))
+    run(home, commands_of_step(12)[0])
+    sites.zone.point(RECORD, PUBLIC_ADDRESSES["on-premise"])
+    until("the first site leads again", lambda: scene.client.is_steady(10) and sites.streams(cloud))
