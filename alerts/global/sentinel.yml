@@ -14,16 +14,31 @@ groups:
       # The clocks of two Prometheus servers may differ. A series therefore counts as current if it has received a new sample
       # recently, whatever its timestamp.
       - record: global:active_sample_timestamp_seconds
-        expr: timestamp(ha_active{service=~"postgres|redis",exported_service=""})
+        expr: >-
+          label_join(
+            max by (namespace, env, environment, team, site, service, scope, holder) (
+              timestamp(ha_active{service=~"postgres|redis",exported_service=""}) and ha_active{exported_service=""} == 1
+              and ignoring (holder) ha_service_up{exported_service=""} == 1
+            ),
+            "series_key", ",", "namespace", "env", "environment", "team", "site", "service", "scope", "holder"
+          )
 
       # The leaders that an exporter sees accepting writes. While the sites are partitioned, each exporter sees only its own,
       # and none can prove a split brain.
       - record: global:working_leader:fresh
         expr: >-
           group by (namespace, env, environment, team, service, scope, holder) (
-            ha_active{service=~"postgres|redis",exported_service=""} == 1
-            and ignoring (holder) ha_service_up{exported_service=""} == 1
-            unless global:active_sample_timestamp_seconds <= global:active_sample_timestamp_seconds offset 90s
+            label_join(
+              max by (namespace, env, environment, team, site, service, scope, holder) (
+                timestamp(ha_active{service=~"postgres|redis",exported_service=""}) and ha_active{exported_service=""} == 1
+                and ignoring (holder) ha_service_up{exported_service=""} == 1
+              ),
+              "series_key", ",", "namespace", "env", "environment", "team", "site", "service", "scope", "holder"
+            )
+            unless on (series_key) (
+              max by (series_key) (global:active_sample_timestamp_seconds)
+              <= max by (series_key) (global:active_sample_timestamp_seconds offset 90s)
+            )
           )
 
       # The leaders that an exporter sees accepting writes. While the sites are partitioned, each exporter sees only its own,
@@ -32,9 +47,17 @@ groups:
         expr: >-
           count by (namespace, env, environment, team, service, scope) (
             group by (namespace, env, environment, team, service, scope, holder) (
-              ha_active{service=~"postgres|redis",exported_service=""} == 1
-              and ignoring (holder) ha_service_up{exported_service=""} == 1
-              unless global:active_sample_timestamp_seconds <= global:active_sample_timestamp_seconds offset 90s
+              label_join(
+                max by (namespace, env, environment, team, site, service, scope, holder) (
+                  timestamp(ha_active{service=~"postgres|redis",exported_service=""}) and ha_active{exported_service=""} == 1
+                  and ignoring (holder) ha_service_up{exported_service=""} == 1
+                ),
+                "series_key", ",", "namespace", "env", "environment", "team", "site", "service", "scope", "holder"
+              )
+              unless on (series_key) (
+                max by (series_key) (global:active_sample_timestamp_seconds)
+                <= max by (series_key) (global:active_sample_timestamp_seconds offset 90s)
+              )
             )
           ) > 1
         for: 90s
@@ -46,10 +69,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: {{ $value }} {{ $labels.service }} leaders accept writes:{{ range printf
-            "global:working_leader:fresh{service=%q,scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.service
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "holder" }} {{
-            .Labels.holder }}{{ end }}
+            {{ $labels.scope }}: {{ $value }} {{ $labels.service }} leaders accept writes:{{ range printf "group by (holder)
+            (ha_active{service=%q,scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 1 and ignoring
+            (holder) ha_service_up{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 1)" $labels.service
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "holder" }} {{ .Labels.holder }}{{ end }}
           description: >-
             Exporters on different sites see different leaders accept writes, and have done so for more than a minute. What
             one side writes will be lost. Fence one side first, and choose later which data to keep.
@@ -63,21 +87,49 @@ groups:
       # Only the exporters' series count. Their `up` series keep arriving while the exporters are down.
       - record: global:newest_sample_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, site) (
+          label_join(
+            max by (namespace, env, environment, team, site) (
+              max_over_time(
+                (timestamp(up{site!="",job=~"postgres-ha|redis-sentinel|pihole|backup-status|site-probe"}) or timestamp(sentinel_exporter_build_info{site!=""}))[1d:1m]
+              )
+            ),
+            "series_key", ",", "namespace", "env", "environment", "team", "site"
+          )
+
+      # Only the exporters' series count. Their `up` series keep arriving while the exporters are down.
+      - record: global:silence_seconds
+        expr: >-
+          time()
+          - max by (namespace, env, environment, team, site) (
             max_over_time(
               (timestamp(up{site!="",job=~"postgres-ha|redis-sentinel|pihole|backup-status|site-probe"}) or timestamp(sentinel_exporter_build_info{site!=""}))[1d:1m]
             )
           )
 
-      - record: global:silence_seconds
-        expr: time() - global:newest_sample_timestamp_seconds
-
-      # A site whose clock is behind sends samples with old timestamps, but new ones keep arriving. Thresholds:
+      # A site whose clock is behind sends samples with old timestamps, but new ones keep arriving. Only the exporters'
+      # series count. Their `up` series keep arriving while the exporters are down. Thresholds:
       # global:silence_objective_seconds = 180.
       - alert: SiteMetricsStale
         expr: >-
-          global:silence_seconds > 180
-          and global:newest_sample_timestamp_seconds <= global:newest_sample_timestamp_seconds offset 2m
+          max by (namespace, env, environment, team, site) (
+            (
+              (
+                time()
+                - label_join(
+                  max by (namespace, env, environment, team, site) (
+                    max_over_time(
+                      (timestamp(up{site!="",job=~"postgres-ha|redis-sentinel|pihole|backup-status|site-probe"}) or timestamp(sentinel_exporter_build_info{site!=""}))[1d:1m]
+                    )
+                  ),
+                  "series_key", ",", "namespace", "env", "environment", "team", "site"
+                )
+              ) > 180
+            )
+            and on (series_key) (
+              max by (series_key) (global:newest_sample_timestamp_seconds)
+              <= max by (series_key) (global:newest_sample_timestamp_seconds offset 2m)
+            )
+          )
         keep_firing_for: 2m
         labels:
           severity: critical

@@ -8,24 +8,47 @@ remote_write or federation, or Thanos Ruler. Each site's Prometheus must have th
 ../README.md explains the conventions, and ../runbooks/ALERT.md what to do.
 """)
 
+
+def keyed(series: str, *labels: str) -> str:
+    """Copies the labels that identify a series into one label, series_key.
+
+    Thanos Ruler adds its external labels to every series that it records, and they replace labels of the same name. An alert
+    therefore takes its labels from the exporters' series, and matches recorded series only by this key."""
+    quoted = ", ".join(f'"{label}"' for label in ("KEPT", *labels))
+    return f'label_join({series}, "series_key", ",", {quoted})'
+
+
+def unchanged(timestamps: str, duration: str) -> str:
+    """The keys of the recorded timestamps that have not advanced for this long."""
+    newest = "max by (ANY_ENVIRONMENT, series_key)"
+    return f"{newest} ({timestamps}) <= {newest} ({timestamps} offset {duration})"
+
+
 RULES: list[Rule] = [
     threshold("global:silence_objective_seconds", 180, "How long a site may send no metrics.", recorded=True),
+    define(
+        "global:leader_sample",
+        expr=keyed("""
+            max by (site, service, scope, holder) (
+              timestamp(ha_active{service=~"postgres|redis"})
+              and ha_active == 1
+              and ignoring (holder) ha_service_up == 1
+            )""", "site", "service", "scope", "holder")),
     record(
         "global:active_sample_timestamp_seconds",
         why="""
             The clocks of two Prometheus servers may differ. A series therefore counts as current if it has received a
             new sample recently, whatever its timestamp.""",
-        expr='timestamp(ha_active{service=~"postgres|redis"})'),
+        expr="global:leader_sample"),
     define(
         "global:working_leader",
         why="""
             The leaders that an exporter sees accepting writes. While the sites are partitioned, each exporter sees only
             its own, and none can prove a split brain.""",
-        expr="""
+        expr=f"""
             group by (service, scope, holder) (
-              ha_active{service=~"postgres|redis"} == 1
-              and ignoring (holder) ha_service_up == 1
-              unless global:active_sample_timestamp_seconds <= global:active_sample_timestamp_seconds offset 90s
+              global:leader_sample
+              unless on (ANY_ENVIRONMENT, series_key) {unchanged("global:active_sample_timestamp_seconds", "90s")}
             )"""),
     record("global:working_leader:fresh", "global:working_leader"),
     alert(
@@ -33,27 +56,29 @@ RULES: list[Rule] = [
         expr="count by (service, scope) (global:working_leader) > 1",
         summary="""
             {{ $labels.scope }}: {{ $value }} {{ $labels.service }} leaders accept writes:{{ range printf
-            "global:working_leader:fresh{service=%q,scope=%q}" $labels.service $labels.scope | query | sortByLabel
-            "holder" }} {{ .Labels.holder }}{{ end }}""",
+            "group by (holder) (ha_active{service=%q,scope=%q} == 1 and ignoring (holder) ha_service_up == 1)"
+            $labels.service $labels.scope | query | sortByLabel "holder" }} {{ .Labels.holder }}{{ end }}""",
         description="""
             Exporters on different sites see different leaders accept writes, and have done so for more than a
             minute. What one side writes will be lost. Fence one side first, and choose later which data to keep.""",
         dashboard=FAILOVER, of="scope"),
 
-    record(
-        "global:newest_sample_timestamp_seconds",
+    define(
+        "global:newest_sample",
         why="Only the exporters' series count. Their `up` series keep arriving while the exporters are down.",
         expr="""
             max by (site) (max_over_time(
               (timestamp(up{site!="",job=~"JOBS"}) or timestamp(sentinel_exporter_build_info{site!=""}))[1d:1m]))"""),
-    record("global:silence_seconds", "time() - global:newest_sample_timestamp_seconds"),
+    record("global:newest_sample_timestamp_seconds", keyed("global:newest_sample", "site")),
+    record("global:silence_seconds", "time() - global:newest_sample"),
     alert(
         "SiteMetricsStale", P1, site="",
         why="A site whose clock is behind sends samples with old timestamps, but new ones keep arriving.",
-        expr="""
-            global:silence_seconds > scalar(global:silence_objective_seconds)
-            and on (site)
-            global:newest_sample_timestamp_seconds <= global:newest_sample_timestamp_seconds offset 2m""",
+        expr=f"""
+            max by (site) (
+              time() - {keyed("global:newest_sample", "site")} > scalar(global:silence_objective_seconds)
+              and on (ANY_ENVIRONMENT, series_key) {unchanged("global:newest_sample_timestamp_seconds", "2m")}
+            )""",
         summary="{{ $labels.site }}: no metrics for {{ $value | humanizeDuration }}",
         description="""
             Its Prometheus has stopped, or cannot reach this store. The site may be healthy and still send its own

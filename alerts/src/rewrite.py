@@ -29,6 +29,8 @@ from rule import Named
 KEPT, ANY_ENVIRONMENT = "KEPT", "ANY_ENVIRONMENT"
 # Recorded series without labels of an environment.
 SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "month:target_ratio"}
+# Recorded series whose environment is read from the label series_key: see all_sites.py.
+KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
 MACROS = {
     # A sample that is never marked stale, as behind a broken link between sites, stays visible for five minutes.
     "fresh": "{series} and time() - timestamp({name}) < scalar({prefix}:freshness_seconds)",
@@ -164,7 +166,7 @@ class Rewriter:
             return replace(node, copied=tuple(map(self._renamed, node.copied))) if isinstance(node, Binary) else node
         if isinstance(node, Call) and node.function in ("label_replace", "label_join"):
             return self._with_resolved_labels(node)
-        if not isinstance(node, Selector) or node.name in SAME_EVERYWHERE:
+        if not isinstance(node, Selector) or node.name in SAME_EVERYWHERE | KEYED:
             return node
         matchers = [one for matcher in node.matchers for one in self._resolved(matcher)]
         if ":" in node.name or node.name.startswith("ALERTS"):

@@ -972,15 +972,15 @@
 - {rule: NodeMemoryNearLimit, name: an alert for each job, old: max without (job), new: max without (nothing)}
 - {rule: NodeMemoryNearLimit, name: boundary, old: "> scalar", new: ">= scalar"}
 - {rule: NodeMemoryNearLimit, name: for too short, old: "for: 5m", new: "for: 3m"}
-- {rule: "global:working_leader", alert: SitesDisagreeOnLeader, name: an old opinion counts,
+- {rule: "global:leader_sample", alert: SitesDisagreeOnLeader, name: an old opinion counts,
    old: "and ignoring (holder) ha_service_up == 1", new: ""}
 - {rule: "global:working_leader", alert: SitesDisagreeOnLeader, name: what is left over counts,
-   old: "unless global:active_sample_timestamp_seconds <= global:active_sample_timestamp_seconds offset 90s", new: ""}
+   old: "offset 90s", new: "offset 1h"}
 - {rule: SitesDisagreeOnLeader, name: no for, old: "for: 90s", new: "for: 0s"}
-- {rule: "global:newest_sample_timestamp_seconds", alert: SiteMetricsStale, name: each exporter, old: max by (site), new: "max by (site, instance)"}
-- {rule: "global:newest_sample_timestamp_seconds", alert: SiteMetricsStale, name: any job,
+- {rule: "global:newest_sample", alert: SiteMetricsStale, name: the most silent exporter, old: max by (site), new: min by (site)}
+- {rule: "global:newest_sample", alert: SiteMetricsStale, name: any job,
    old: ",job=~\"JOBS\"", new: ""}
-- {rule: "global:newest_sample_timestamp_seconds", alert: SiteMetricsStale, name: only of the last minutes, old: "[1d:1m]", new: "[3m:1m]"}
+- {rule: "global:newest_sample", alert: SiteMetricsStale, name: only of the last minutes, old: "[1d:1m]", new: "[3m:1m]"}
 - {rule: SiteMetricsStale, name: at once, old: "> scalar(global:silence_objective_seconds)", new: "> 0"}
 
 # ---- Clocks of exporters, in one file for all
