@@ -22,7 +22,8 @@ from rig.waiting import until
 
 # The labels of ha_service_up for an exporter's whole service.
 SERVICES = {"postgres-ha": {"service": "postgres"}, "redis-sentinel": {"service": "redis"},
-            "pihole": {"service": "dns", "scope": "all"}, "site-probe": {"service": "site", "scope": "all"}}
+            "pihole": {"service": "dns", "scope": "all"}, "site-probe": {"service": "site", "scope": "all"},
+            "backup-status": {"service": "backup"}}
 CLIENT_WINDOW_SECONDS = 10
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
 LONGEST_FOR_SECONDS = 1800
