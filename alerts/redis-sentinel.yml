@@ -351,8 +351,9 @@ groups:
             .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
-            }}. {{ end }}Clients have been unable to write for longer than a failover may take. Check the master's process
-            and machine. Without persistence, fail over instead of restarting it.
+            }}. {{ end }}This has lasted longer than a failover may take. Check the master from its console or from a
+            client's host, because only the link to it may have failed. Read the runbook before you start or promote a
+            server: replicas copy whatever their master loads.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           dashboard_url: >-
@@ -505,8 +506,8 @@ groups:
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. The network may be partitioned, or no Sentinel
-            may know that node. Writes to the master that is not announced will be lost. The runbook explains which one to
-            stop.
+            may know that node. Writes to the master that is not announced will be lost. The runbook explains how to stop and
+            save them.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSplitBrain.md{{ end }}
           dashboard_url: >-
@@ -860,7 +861,7 @@ groups:
           description: >-
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports{{ range printf "group
             by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='redis',scope=%q,cause=~'other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired|replica_of_unknown_host|replica_unreached',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Fix that before any work on the master.
           runbook_url: >-
@@ -1061,7 +1062,8 @@ groups:
             min-replicas-to-write requires{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Free memory, or restore the replicas.
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out what has grown, or why the
+            replicas are not connected.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesRefused.md{{ end }}
           dashboard_url: >-
@@ -1394,7 +1396,7 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             What clients write to the master does not reach these replicas. If one of them is promoted, those writes are
-            lost. Point them at the master with REPLICAOF.
+            lost. Compare their keys with the master's first, because a new master replaces their data.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
           dashboard_url: >-
@@ -1517,8 +1519,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
-            disk is full. A replica would lose in a restart what it has received since. Free space in the folder that CONFIG
-            GET dir names.
+            disk is full. A replica would lose in a restart what it has received since. Free space on the disk that CONFIG
+            GET dir names, but delete none of its data files.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
@@ -1588,8 +1590,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none,
-            it copied a master that did, or a failover promoted a replica without the data. If a node still has the data,
-            stop that node now{{ range printf "group by (who, is)
+            it copied a master that did, or a failover promoted a replica without the data. If a node still has the data, run
+            SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'emptied|lost_data',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.

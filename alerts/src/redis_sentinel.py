@@ -138,8 +138,9 @@ RULES: list[Rule] = [
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who=''})" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
-            end }}Clients have been unable to write for longer than a failover may take.
-            Check the master's process and machine. Without persistence, fail over instead of restarting it.""",
+            end }}This has lasted longer than a failover may take. Check the master from its console or from a client's host,
+            because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
+            whatever their master loads.""",
         dashboard=FAILOVER, of="scope"),
 
     define("redis:route_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis_rw"}))'),
@@ -199,7 +200,7 @@ RULES: list[Rule] = [
             This is longer than Sentinel needs to demote the second master""" + causes("redis") + """.
             The network may be partitioned, or no
             Sentinel may know that node. Writes to the master that is not announced will be lost. The runbook explains
-            which one to stop.""",
+            how to stop and save them.""",
         dashboard=FAILOVER, of="scope"),
 
     alert(
@@ -245,7 +246,8 @@ RULES: list[Rule] = [
         description="""
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports""" + causes(
                 "redis", "master_name",
-                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired")
+                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired|"
+                "replica_of_unknown_host|replica_unreached")
         + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|SiteLost": "master_name"}),
@@ -353,7 +355,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master",
         description="""
             What clients write to the master does not reach these replicas. If one of them is promoted, those
-            writes are lost. Point them at the master with REPLICAOF.""",
+            writes are lost. Compare their keys with the master's first, because a new master replaces their data.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -430,7 +432,7 @@ RULES: list[Rule] = [
         description="""
             The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over.
             Usually the disk is full. A replica would lose in a restart what it has received since.
-            Free space in the folder that CONFIG GET dir names.""",
+            Free space on the disk that CONFIG GET dir names, but delete none of its data files.""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -475,7 +477,7 @@ RULES: list[Rule] = [
         description="""
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it
             than min-replicas-to-write requires""" + causes("redis", "master_name")
-        + ". Free memory, or restore the replicas.",
+        + ". Find out what has grown, or why the replicas are not connected.",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -552,7 +554,8 @@ RULES: list[Rule] = [
         description="""
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or
             none, it copied a master that did, or a failover promoted a replica without the data. If a node still has
-            the data, stop that node now""" + causes("redis", "master_name", "emptied|lost_data") + ".",
+            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it"""
+        + causes("redis", "master_name", "emptied|lost_data") + ".",
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),

@@ -458,8 +458,8 @@ RedisAofWriteFailing:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
-    disk is full. A replica would lose in a restart what it has received since.
-    Free space in the folder that CONFIG GET dir names.
+    disk is full. A replica would lose in a restart what it has received since. Free space on the disk that CONFIG GET
+    dir names, but delete none of its data files.
 RedisBacklogTooSmall:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -490,8 +490,8 @@ RedisDatasetReset:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
     At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none, it
-    copied a master that did, or a failover promoted a replica without the data. If a node still has the data, stop that
-    node now.
+    copied a master that did, or a failover promoted a replica without the data. If a node still has the data, run SAVE
+    there and copy its dump.rdb elsewhere. Do not stop or restart it.
 RedisDownAfterTooLong:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
@@ -541,8 +541,10 @@ RedisNoExporter:
     alert of this rule file can fire. Start the exporter, which also serves the runbook.
 RedisNoMaster:
   dashboard: sentinel-failover?var-scope={scope}
-  description: Clients have been unable to write for longer than a failover may take.
-    Check the master's process and machine. Without persistence, fail over instead of restarting it.
+  description: >-
+    This has lasted longer than a failover may take. Check the master from its console or from a client's
+    host, because only the link to it may have failed. Read the runbook before you start or promote a server: replicas
+    copy whatever their master loads.
 RedisNoSentinelAnswers:
   dashboard: sentinel-ha-overview
   description: >-
@@ -597,7 +599,7 @@ RedisReplicationLoop:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     What clients write to the master does not reach these replicas. If one of them is promoted, those writes are lost.
-    Point them at the master with REPLICAOF.
+    Compare their keys with the master's first, because a new master replaces their data.
 RedisRtoMissed:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -642,7 +644,7 @@ RedisWritesRefused:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it than
-    min-replicas-to-write requires. Free memory, or restore the replicas.
+    min-replicas-to-write requires. Find out what has grown, or why the replicas are not connected.
 
 # ---- alerts/site-probe.yml
 SiteAddressDown:

@@ -52,8 +52,9 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 1m 0s"
-              description: "n1: it is full. Clients have been unable to write for longer than a failover may take.
-                Check the master's process and machine. Without persistence, fail over instead of restarting it."
+              description: "n1: it is full. This has lasted longer than a failover may take. Check the master from its
+                console or from a client's host, because only the link to it may have failed. Read the runbook before
+                you start or promote a server: replicas copy whatever their master loads."
 
   - name: "RedisFailoverNotPossible: names a replica with another password"
     interval: 15s
@@ -86,8 +87,9 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 30s"
-              description: "n1: it is forgotten. Clients have been unable to write for longer than a failover may take.
-                Check the master's process and machine. Without persistence, fail over instead of restarting it."
+              description: "n1: it is forgotten. This has lasted longer than a failover may take. Check the master from
+                its console or from a client's host, because only the link to it may have failed. Read the runbook
+                before you start or promote a server: replicas copy whatever their master loads."
 
   - name: "RedisNobodyLooking: a has an unknown route, b unchecked new clients, d too many masters;
       c is checked by another observer"

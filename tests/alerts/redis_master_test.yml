@@ -69,8 +69,9 @@ tests:
             exp_annotations:
               summary: "a: no writable master for 1m 0s"
               description: >-
-                n2: it could not save. No failover: they are in TILT. Clients have been unable to write for longer than a failover may take.
-                Check the master's process and machine. Without persistence, fail over instead of restarting it.
+                n2: it could not save. No failover: they are in TILT. This has lasted longer than a failover may take.
+                Check the master from its console or from a client's host, because only the link to it may have failed.
+                Read the runbook before you start or promote a server: replicas copy whatever their master loads.
 
   - name: "RedisNoMaster: the boundary itself is quiet; a failed scrape changes nothing (b), nor does
       what an observer said before it died (c)"
