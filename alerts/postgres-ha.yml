@@ -788,7 +788,10 @@ groups:
                 )
               )
             )
-            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+            and on (namespace, env, environment, team) (
+              last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+              unless on (namespace, env, environment, team, target_site) min_over_time(postgres:site_up:fresh[65m]) == 0
+            )
           )
         keep_firing_for: 2m
         labels:
@@ -1068,6 +1071,19 @@ groups:
             )
           )
 
+      # Only the lag beyond recovery_min_apply_delay counts.
+      - record: postgres:delayed_on_purpose
+        expr: >-
+          (
+            (postgres:replication_lag_seconds:fresh and time() - timestamp(postgres:replication_lag_seconds:fresh) < 90)
+            - (
+              max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_replay_delay_seconds)
+              > 0
+            )
+          )
+          <= on (namespace, env, environment, team, pg_cluster) group_left ()
+            max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
+
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -1078,18 +1094,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster, member) postgres:lagging_on_purpose
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
-          unless (
-            (
-              postgres:replication_lag_seconds:fresh
-              - (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_replay_delay_seconds
-                ) > 0
-              )
-            )
-            <= on (namespace, env, environment, team, pg_cluster) group_left ()
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
-          )
+          unless postgres:delayed_on_purpose
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
@@ -1100,10 +1105,9 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, target_site) (
+          unless on (namespace, env, environment, team) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -1492,10 +1496,9 @@ groups:
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team, target_site) (
+          unless on (namespace, env, environment, team) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
@@ -2066,10 +2069,21 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: postgres:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team) (
+            label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+          == count by (namespace, env, environment, team) (up{job="postgres-ha"})
+
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
-      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
       # postgres:shared_address_seconds = 900.
       - alert: PostgresNoExporter
         expr: >-
@@ -2109,16 +2123,7 @@ groups:
             )
             or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d]))
           )
-          unless (
-            count by (namespace, env, environment, team) (
-              label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, exporter_host) (
-                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
-              )
-            )
-            == count by (namespace, env, environment, team) (up{job="postgres-ha"})
-          )
+          unless postgres:exporters_out_of_reach
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -2291,6 +2296,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # The newest change of leader that any exporter reports, with its names. An exporter that missed the change dates it
       # later, so one that observed it takes precedence.
       - record: postgres:last_failover_timestamp_seconds
@@ -2316,6 +2324,38 @@ groups:
                 and on (namespace, env, environment, team, scope, from, to)
                   ha_last_failover_info{service="postgres",kind!="unseen",exported_service=""}
               )
+            )
+          )
+
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
             )
           )
 
@@ -2365,41 +2405,6 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
-                (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
-                      (
-                        postgres_ha_last_incident_timestamp_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or postgres_ha_last_incident_timestamp_seconds
-                    )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
-            )
-          )
 
       # Thresholds: postgres:repeated_crashes = 3.
       - alert: PostgresLeaderCrashing

@@ -2,7 +2,7 @@
 # README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
 # - `scope` of the shared series is `master_name` of all others: Sentinel's name of the master.
-# - `site` is always `all`, because a master and its replicas span the sites.
+# - `site` is `all` on each alert that notifies, because a master and its replicas span the sites.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
 groups:
@@ -225,6 +225,91 @@ groups:
             )
           )
 
+      # A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The
+      # site's other servers may take a moment longer to stop. Thresholds: redis:link_check_seconds = 45.
+      - record: redis:lost_with_its_site
+        expr: >-
+          group by (namespace, env, environment, team, scope, target_site) (
+            ha_holder_info{service="redis",exported_service=""}
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, target_site) (
+                ha_holder_info{service="redis",exported_service=""}
+              )
+            ) == 1
+          )
+          and on (namespace, env, environment, team, target_site) (
+            (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+          )
+          and on (namespace, env, environment, team) (
+            (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+          )
+          unless on (namespace, env, environment, team, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            ) == 1
+          )
+          unless on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+          unless (
+            group by (namespace, env, environment, team, scope, target_site) (
+              ha_holder_info{service="redis",exported_service=""}
+            )
+            and on (namespace, env, environment, team, target_site)
+              group by (namespace, env, environment, team, target_site) (
+                (
+                  (
+                    postgres_ha_member_state{state=~"primary|read_only|standby"}
+                    and time() - timestamp(postgres_ha_member_state) < 90
+                  ) == 1
+                )
+                or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                or (
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, master_name, node) (
+                    (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                  )
+                )
+              )
+            and on (namespace, env, environment, team, scope) (
+              ha_open_outage_seconds{service="redis",exported_service=""} > 45
+            )
+          )
+
+      # Only for inhibit rules. It outlasts the alerts that it holds back.
+      - alert: RedisLostWithSite
+        expr: >-
+          group by (namespace, env, environment, team, master_name, deployment) (redis_sentinel_deployment_info)
+          * on (namespace, env, environment, team, master_name) group_left (target_site)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              label_replace(
+                redis:lost_with_its_site and time() - timestamp(redis:lost_with_its_site) < 90,
+                "master_name", "$1", "scope", "(.+)"
+              )
+            )
+        keep_firing_for: 3m
+        labels:
+          severity: none
+          priority: none
+          component: redis
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: all its nodes are on site {{ $labels.target_site }}, which is down{{ range printf
+            "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisLostWithSite.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - record: redis:failed_machine:redis_no_master
         expr: >-
           group by (namespace, env, environment, team, scope, failed_machine) (
@@ -245,10 +330,9 @@ groups:
             ) == 1
           )
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports. A master
-      # whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The site's other
-      # servers may take a moment longer to stop. Thresholds: redis:failover_margin_seconds = 15, redis:link_check_seconds =
-      # 45.
+      # When a lost site returns, its web server may be seen a moment before its Redis. The service is down if no exporter
+      # sees it up. The value is the shortest outage that one of them reports. Thresholds: redis:failover_margin_seconds =
+      # 15.
       - alert: RedisNoMaster
         expr: >-
           (
@@ -275,48 +359,12 @@ groups:
             )
             unless on (namespace, env, environment, team, scope) (
               (redis:behind_link and time() - timestamp(redis:behind_link) < 90)
-              or (
-                group by (namespace, env, environment, team, scope, target_site) (
-                  ha_holder_info{service="redis",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  count by (namespace, env, environment, team, scope) (
-                    group by (namespace, env, environment, team, scope, target_site) (
-                      ha_holder_info{service="redis",exported_service=""}
-                    )
-                  ) == 1
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
-                )
-                and on (namespace, env, environment, team) (
-                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
-                )
-                unless on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
-                unless (
-                  group by (namespace, env, environment, team, scope, target_site) (
-                    ha_holder_info{service="redis",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, target_site)
-                    group by (namespace, env, environment, team, target_site) (
-                      (
-                        (
-                          postgres_ha_member_state{state=~"primary|read_only|standby"}
-                          and time() - timestamp(postgres_ha_member_state) < 90
-                        ) == 1
-                      )
-                      or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
-                      or (
-                        redis_sentinel_node_site_info
-                        and on (namespace, env, environment, team, master_name, node) (
-                          (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
-                        )
-                      )
-                    )
-                  and on (namespace, env, environment, team, scope) (
-                    ha_open_outage_seconds{service="redis",exported_service=""} > 45
-                  )
-                )
+              or (redis:lost_with_its_site and time() - timestamp(redis:lost_with_its_site) < 90)
+            )
+            unless on (namespace, env, environment, team, scope) (
+              last_over_time(redis:lost_with_its_site[90s])
+              and on (namespace, env, environment, team, target_site) (
+                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
               )
             )
           )
@@ -676,7 +724,10 @@ groups:
                   )
                 )
               )
-              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+              and on (namespace, env, environment, team) (
+                last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+                unless on (namespace, env, environment, team, target_site) min_over_time(redis:site_up:fresh[65m]) == 0
+              )
             )
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
@@ -1826,10 +1877,21 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: redis:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team) (
+            label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+          == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
+
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
-      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
       # redis:shared_address_seconds = 900.
       - alert: RedisNoExporter
         expr: >-
@@ -1881,16 +1943,7 @@ groups:
               )
             )
           )
-          unless (
-            count by (namespace, env, environment, team) (
-              label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, exporter_host) (
-                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
-              )
-            )
-            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
-          )
+          unless redis:exporters_out_of_reach
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -1961,6 +2014,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       - alert: ExporterSamplesDropped
         expr: >-
           (
@@ -1988,9 +2044,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2005,6 +2058,7 @@ groups:
             or redis_sentinel_incidents_total{exported_kind!=""}
             or redis_sentinel_failover_blocked{exported_reason!=""}
             or redis_sentinel_node_errors_total{exported_error!=""}
+            or redis_sentinel_node_site_info{exported_target_site!=""}
             or ha_failed_machine_info{exported_failed_machine!="",exported_service=""}
           )
         for: 1m
@@ -2315,6 +2369,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-4
+    interval: 15s
+    rules:
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low
@@ -2505,9 +2562,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
       # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted

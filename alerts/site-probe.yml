@@ -1397,10 +1397,21 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: site:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team) (
+            label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+          == count by (namespace, env, environment, team) (up{job="site-probe"})
+
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. One that was lost
-      # with its site, or is behind a broken link, is a detail of that alert for a day. Thresholds:
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
       # site:shared_address_seconds = 900.
       - alert: SiteNoExporter
         expr: >-
@@ -1437,16 +1448,7 @@ groups:
             )
             or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
           )
-          unless (
-            count by (namespace, env, environment, team) (
-              label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, exporter_host) (
-                label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
-              )
-            )
-            == count by (namespace, env, environment, team) (up{job="site-probe"})
-          )
+          unless site:exporters_out_of_reach
         for: 90s
         keep_firing_for: 2m
         labels:

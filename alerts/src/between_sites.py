@@ -84,13 +84,13 @@ def behind_link(service: str, silent: str) -> list[Rule]:
 
 
 def outage_behind_link(service: str) -> str:
-    """The scopes whose current or last outage was behind a broken link until its end."""
+    """The scopes whose current or last outage was behind a broken link until its end, while the site stayed up."""
     return f"""(
         max_over_time({service}:behind_link[65m]) + scalar({service}:freshness_seconds)
         >= on (scope) max by (scope) (
           timestamp(ha_open_outage_seconds{{service="{service}"}})
           or true_time(ha_last_outage_end_timestamp_seconds{{service="{service}"}}))
-        and on () last_over_time({LINK_DOWN}[65m]))"""
+        and on () (last_over_time({LINK_DOWN}[65m]) unless on (target_site) min_over_time({service}:site_up:fresh[65m]) == 0))"""
 
 
 def targets_on_silent_sites(job: str) -> str:

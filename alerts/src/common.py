@@ -112,20 +112,23 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
     shared_address = f"""300 * count_over_time(
         (count by (ANY_ENVIRONMENT, job, instance) (group by (job, instance) ({marker.partition(" or ")[0]})) > 1)[1d:5m]
         ) > scalar({shared.name})"""
-    return [shared, alert(
+    out_of_reach = record(
+        f"{begin.lower()}:exporters_out_of_reach",
+        why="Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.",
+        expr=f'count({targets_on_silent_sites(job)}) == count(up{{job="{job}"}})')
+    return [shared, out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         why="""
             Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
             day. An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address
-            was in several environments at once. Another program's target in this job does not replace an exporter.
-            One that was lost with its site, or is behind a broken link, is a detail of that alert for a day.""",
+            was in several environments at once. Another program's target in this job does not replace an exporter.""",
         expr=f"""
             (group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
               ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or {shared_address})))
             unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
             or (absent(up{{job="{job}"}}) unless on () ({lately})))
-            unless on () count({targets_on_silent_sites(job)}) == count(up{{job="{job}"}})""",
+            unless on () {out_of_reach.name}""",
         summary=f"{job}: no exporter responds",
         description=f"""
                    Prometheus cannot scrape any exporter of this kind, or has no target for it. {unwatched} not

@@ -34,11 +34,15 @@ INHIBITIONS = [
                ("pg_cluster",)),
     Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", component="redis"',
                ("master_name",)),
+    Inhibition('alertname="RedisLostWithSite"', 'alertname=~"Redis.+", priority=~"P1|P2", component="redis"', ("master_name",),
+               "A Redis that was lost with its whole site has nothing left to repair."),
+    Inhibition('alertname="RedisLostWithSite"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
     Inhibition('alertname="SiteLinkDown"',
                'alertname=~"(Postgres|Redis|Backup|Site).+", priority=~"P1|P2", alertname!~"SiteLinkDown|SiteCertificateExpiring", ' + OURS,
                ("site",), "A broken link hides all servers of the other site."),
     Inhibition('alertname="SiteLinkDown"',
-               'alertname=~"PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible'
+               'alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk'
+               '|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag'
                '|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"'),
     Inhibition('alertname="SiteFailoverAwaited"',
                'alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking'

@@ -53,6 +53,7 @@ SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
 CUT_OFF = {"SiteLinkDown": "target_site"}
+LINK_DOWN = {"SiteLinkDown": ""}  # A standby falls behind on whichever side of the link it is.
 
 RULES: list[Rule] = [
     freshness("postgres"),
@@ -388,6 +389,16 @@ RULES: list[Rule] = [
         "postgres:lagging_on_purpose",
         why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
         expr=f"""group by (pg_cluster, member) (postgres:archive_fed or {members_with('cause="replay_paused"')})"""),
+    record(
+        "postgres:delayed_on_purpose",
+        why="Only the lag beyond recovery_min_apply_delay counts.",
+        expr="""
+            postgres:replication_lag_seconds:fresh
+            - on (pg_cluster, target_site, member) (
+              max by (pg_cluster, target_site, member) (postgres_ha_replay_delay_seconds) > 0
+            )
+            <= on (pg_cluster) group_left ()
+            max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)"""),
     alert(
         "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
         expr="""
@@ -397,14 +408,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) postgres:lagging_on_purpose
             unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
-            unless on (pg_cluster, target_site, member) (
-              postgres:replication_lag_seconds:fresh
-              - on (pg_cluster, target_site, member) (
-                max by (pg_cluster, target_site, member) (postgres_ha_replay_delay_seconds) > 0
-              )
-              <= on (pg_cluster) group_left ()
-              max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
-            )""",
+            unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
         + member_causes("data_old|lower_limits"),
         description="""
@@ -412,7 +416,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | CUT_OFF),
+        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | LINK_DOWN),
 
     record(
         "postgres:healthy_members:count",
@@ -562,7 +566,7 @@ RULES: list[Rule] = [
             allows. Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
-        covered_by=NO_LEADER | CUT_OFF
+        covered_by=NO_LEADER | LINK_DOWN
         | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     alert(

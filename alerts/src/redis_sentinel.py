@@ -5,7 +5,8 @@ from between_sites import SERVERS_RESPOND, behind_link, outage_behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
-from rule import FAILOVER, HEALTH, OVERVIEW, P0, P1, P2, Alert, Rule, RuleFile, alert, define, in_words, record, threshold
+from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
+                  in_words, record, threshold)
 
 FILE = RuleFile(
     "redis-sentinel.yml", group="redis-sentinel", interval="5s", prefix="redis", component="redis", services="redis|redis_rw",
@@ -14,7 +15,7 @@ Alerts on Redis with Sentinel. Load this file only if you run redis-sentinel-exp
 README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of the shared series is `master_name` of all others: Sentinel's name of the master.
-- `site` is always `all`, because a master and its replicas span the sites.
+- `site` is `all` on each alert that notifies, because a master and its replicas span the sites.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
@@ -109,7 +110,7 @@ RULES: list[Rule] = [
               redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
               "scope", "$1", "master_name", "(.+)")"""),
     *behind_link("redis", "redis:silent_masters"),
-    define(
+    record(
         "redis:lost_with_its_site",
         why="""
             A master whose nodes are all on a lost site has no successor to promote, and the site's own alert reports it. The site's
@@ -119,17 +120,30 @@ RULES: list[Rule] = [
             and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{{service="redis"}})) == 1
             and on (target_site) redis:site_up:fresh == 0
             and on () redis:site_up:fresh == 1
+            unless on (scope) redis:service_up:fresh == 1
             unless on (target_site) site_http_status_code{{check="public"}}
             unless on (scope, target_site) (
               group by (scope, target_site) (ha_holder_info{{service="redis"}})
               and on (target_site) {SERVERS_RESPOND}
               and on (scope) ha_open_outage_seconds{{service="redis"}} > scalar(redis:link_check_seconds))"""),
     alert(
+        "RedisLostWithSite", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
+        why="Only for inhibit rules. It outlasts the alerts that it holds back.",
+        expr="""
+            group by (master_name, deployment) (redis_sentinel_deployment_info)
+            * on (master_name) group_left (target_site)
+            label_replace(redis:lost_with_its_site, "master_name", "$1", "scope", "(.+)")""",
+        summary="{{ $labels.master_name }}: all its nodes are on site {{ $labels.target_site }}, which is down",
+        description="Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.",
+        dashboard=FAILOVER, of="master_name"),
+    alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
+        why="When a lost site returns, its web server may be seen a moment before its Redis.",
         expr="""
             redis:open_outage_seconds:fresh
             > on (service, scope) redis:rto_objective_seconds + scalar(redis:failover_margin_seconds)
-            unless on (scope) (redis:behind_link or redis:lost_with_its_site)""",
+            unless on (scope) (redis:behind_link or redis:lost_with_its_site)
+            unless on (scope) (last_over_time(redis:lost_with_its_site[90s]) and on (target_site) redis:site_up:fresh == 1)""",
         summary="""
             {{ $labels.scope }}: {{ if printf "ha_cause_info{service='redis',scope=%q,cause=~'""" + NEW_CLIENTS + """'}"
             $labels.scope | query }}new clients have failed{{ else }}no writable master{{ end }} for {{ $value |
@@ -728,7 +742,7 @@ RULES: list[Rule] = [
         "deployment": "redis_sentinel_answering_sentinels", "sentinel": "redis_sentinel_sentinel_up",
         "key": "redis_sentinel_config_mismatch", "event": "redis_sentinel_events_total", "kind": "redis_sentinel_incidents_total",
         "reason": "redis_sentinel_failover_blocked", "error": "redis_sentinel_node_errors_total",
-        "failed_machine": "ha_failed_machine_info"}),
+        "target_site": "redis_sentinel_node_site_info", "failed_machine": "ha_failed_machine_info"}),
 
     record(
         "redis:node_run_ids",

@@ -539,6 +539,9 @@ RedisNoExporter:
   description: >-
     Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and no other
     alert of this rule file can fire. Start the exporter, which also serves the runbook.
+RedisLostWithSite:
+  dashboard: sentinel-failover?var-scope={master_name}
+  description: Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.
 RedisNoMaster:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -626,7 +629,7 @@ RedisSplitBrain:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
     This is longer than Sentinel needs to demote the second master. The network may be partitioned, or no Sentinel may
-    know that node. Writes to the master that is not announced will be lost. The runbook explains which one to stop.
+    know that node. Writes to the master that is not announced will be lost. The runbook explains how to stop and save them.
 RedisWeakened:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-

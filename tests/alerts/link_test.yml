@@ -269,3 +269,32 @@ tests:
       - eval_time: 8m
         expr: 'count by (env) (ALERTS{alertname="PostgresExporterDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="e"}', value: 1}]
+
+  - name: "RedisLostWithSite: a is lost with its site, and RedisNoMaster stays quiet while it returns after its web server; another
+      observer sees b up, and the site of c is missing; resolves"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="site",scope="home"}', values: 1x3 0x15 1x40}
+      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="a"}', values: 1x3 0x16 1x40}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="a"}', values: _x4 10+15x16 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="a"}', values: 10x60}
+      - {series: 'ha_holder_info{service="redis",scope="a",holder="r1",target_site="home"}', values: 1x60}
+      - {series: 'redis_sentinel_deployment_info{master_name="a",deployment="main"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="b",instance="x"}', values: 0x60}
+      - {series: 'ha_service_up{service="redis",scope="b",instance="y"}', values: 1x60}
+      - {series: 'ha_holder_info{service="redis",scope="b",holder="r1",target_site="home"}', values: 1x60}
+      - {series: 'redis_sentinel_deployment_info{master_name="b",deployment="main"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="c"}', values: 0x60}
+      - {series: 'redis_sentinel_deployment_info{master_name="c",deployment="main"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: RedisLostWithSite}
+      - eval_time: 2m
+        alertname: RedisLostWithSite
+        exp_alerts:
+          - exp_labels: {master_name: a, deployment: main, target_site: home, site: home, severity: none, priority: none,
+                         component: redis}
+            exp_annotations:
+              summary: "a: all its nodes are on site home, which is down (deployment main)"
+      - {eval_time: 6m, alertname: RedisNoMaster}
+      - {eval_time: 9m, alertname: RedisLostWithSite}

@@ -88,8 +88,10 @@
 - {rule: PostgresReplicationLag, name: a number instead of the metric,
    old: "> on (pg_cluster) group_left ()\n          max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)",
    new: "> 10"}
-- {rule: PostgresReplicationLag, name: a delay on purpose counts as lag, old: "- on (pg_cluster, target_site, member) (", new: "+ on (pg_cluster, target_site, member) ("}
-- {rule: PostgresReplicationLag, name: a delay on purpose hides all lag, old: "<= on (pg_cluster) group_left ()", new: ">= on (pg_cluster) group_left () -1 +"}
+- {rule: "postgres:delayed_on_purpose", alert: PostgresReplicationLag, name: a delay on purpose counts as lag,
+   old: "- on (pg_cluster, target_site, member) (", new: "+ on (pg_cluster, target_site, member) ("}
+- {rule: "postgres:delayed_on_purpose", alert: PostgresReplicationLag, name: a delay on purpose hides all lag,
+   old: "<= on (pg_cluster) group_left ()", new: ">= on (pg_cluster) group_left () -1 +"}
 - {rule: PostgresReplicationLag, name: for of one scrape a minute and its delay,
    old: "for: 90s", new: "for: 75s"}
 - {rule: PostgresReplicationLag, name: one that is fed from the archive lags,
@@ -892,6 +894,12 @@
    old: "site:active_down:fresh", new: "site:down"}
 - {rule: "site:lost_seconds:fresh", alert: SiteLost, name: also of one that answers, old: "unless on (target_site) site:responding:fresh", new: ""}
 - {rule: "site:responding:fresh", alert: SiteLost, name: a refusal is a response, old: "connect_.*", new: connect_timeout}
+- {rule: "site:unreached_since_timestamp_seconds", alert: SiteLinkDown, name: a server that responds is cut off, old: "primary|", new: ""}
+- {rule: "site:unreached_since_timestamp_seconds", alert: SiteLinkDown, name: a refusal by the leader is a broken link,
+   old: "timeout|unreachable", new: "timeout|refused"}
+- {rule: SiteLinkDown, name: also of a lost site, old: "> scalar(site:link_patience_seconds)", new: "> 0 - scalar(site:link_patience_seconds)"}
+- {rule: "postgres:behind_link", alert: PostgresPromoteByHand, name: also of a lost site, old: "site_up:fresh == 1", new: "site_up:fresh"}
+- {rule: "redis:lost_with_its_site", alert: RedisNoMaster, name: also with a replica to promote, old: ")) == 1", new: "))"}
 - {rule: "site:objective_if_down", alert: SiteDown, name: at once,
    old: "group_left () max", new: "group_left () 0 * max"}
 - {rule: "site:down", alert: SiteDown, name: one observer is enough,

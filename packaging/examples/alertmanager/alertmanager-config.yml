@@ -43,6 +43,19 @@ spec:
         - {name: alertname, matchType: "=~", value: "Redis.+"}
         - {name: component, matchType: "=", value: "redis"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
+    # A Redis that was lost with its whole site has nothing left to repair.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisLostWithSite"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "Redis.+"}
+        - {name: priority, matchType: "=~", value: "P1|P2"}
+        - {name: component, matchType: "=", value: "redis"}
+      equal: ["namespace", "env", "environment", "team", "master_name"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisLostWithSite"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "RedisNoSentinelAnswers"}
+      equal: ["namespace", "env", "environment", "team", "deployment"]
     # A broken link hides all servers of the other site.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
@@ -55,7 +68,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"}
+        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"}
       equal: ["namespace", "env", "environment", "team"]
     # The write port, and possibly all servers that an exporter knows, were on the lost site.
     - sourceMatch:

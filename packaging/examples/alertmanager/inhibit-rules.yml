@@ -19,12 +19,19 @@ inhibit_rules:
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'master_name!=""']
     target_matchers: ['alertname=~"Redis.+"', 'component="redis"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
+  # A Redis that was lost with its whole site has nothing left to repair.
+  - source_matchers: ['alertname="RedisLostWithSite"']
+    target_matchers: ['alertname=~"Redis.+"', 'priority=~"P1|P2"', 'component="redis"']
+    equal: ["namespace", "env", "environment", "team", "master_name"]
+  - source_matchers: ['alertname="RedisLostWithSite"']
+    target_matchers: ['alertname="RedisNoSentinelAnswers"']
+    equal: ["namespace", "env", "environment", "team", "deployment"]
   # A broken link hides all servers of the other site.
   - source_matchers: ['alertname="SiteLinkDown"']
     target_matchers: ['alertname=~"(Postgres|Redis|Backup|Site).+"', 'priority=~"P1|P2"', 'alertname!~"SiteLinkDown|SiteCertificateExpiring"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"']
+    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"']
     equal: ["namespace", "env", "environment", "team"]
   # The write port, and possibly all servers that an exporter knows, were on the lost site.
   - source_matchers: ['alertname="SiteFailoverAwaited"']
