@@ -42,10 +42,29 @@ groups:
           ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
           or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
 
-      # The downtime since the last evaluation. A counter that fell was reset.
+      # The downtime since the last evaluation. A counter that fell was reset. A leader behind a broken link is not known to
+      # be down.
       - record: month:growth_seconds
         expr: >-
           (
+            (
+              0
+              * (
+                ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
+                or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+              )
+            )
+            and on (namespace, env, environment, team, job, instance, service, scope) (
+              label_replace(
+                last_over_time(ha_cause_info{cause="site_silent",exported_service=""}[2m]),
+                "target_site", "$1", "who", "(.+)"
+              )
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              unless on (namespace, env, environment, team, target_site)
+                label_replace(ha_service_up{service="site",exported_service=""} == 0, "target_site", "$1", "scope", "(.+)")
+            )
+          )
+          or (
             (
               (
                 ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}

@@ -1,4 +1,5 @@
 """The rules of alerts/month.yml."""
+from between_sites import LINK_DOWN
 from common import freshness
 from rule import FAILOVER, P2, Rule, RuleFile, alert, define, record, threshold
 
@@ -56,9 +57,15 @@ RULES: list[Rule] = [
     define("month:counted_seconds", "\nor ".join(f"ha_unavailable_seconds_total{match}" for match in WHOLE), recorded=True),
     record(
         "month:growth_seconds",
-        why="The downtime since the last evaluation. A counter that fell was reset.",
+        why="""
+            The downtime since the last evaluation. A counter that fell was reset. A leader behind a broken link is not known to
+            be down.""",
         expr=f"""
-            (month:counted_seconds - {before("month:counted_seconds")} >= 0)
+            0 * month:counted_seconds and on (job, instance, service, scope) (
+              label_replace(last_over_time(ha_cause_info{{cause="site_silent"}}[2m]), "target_site", "$1", "who", "(.+)")
+              and on (target_site) {LINK_DOWN}
+              unless on (target_site) label_replace(ha_service_up{{service="site"}} == 0, "target_site", "$1", "scope", "(.+)"))
+            or (month:counted_seconds - {before("month:counted_seconds")} >= 0)
             or (month:counted_seconds and {before("month:counted_seconds")})
             or 0 * month:counted_seconds"""),
     define(

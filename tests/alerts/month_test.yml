@@ -68,3 +68,18 @@ tests:
           - {labels: 'month:seconds{is="down",service="postgres",scope="a",namespace="shop"}', value: 280}
           - {labels: 'month:seconds{is="down",service="redis",scope="b"}', value: 40}
           - {labels: 'month:seconds{is="down",service="redis",scope="b",namespace="other"}', value: 0}
+
+  - name: "The leader of a is behind a broken link, which is no downtime; the site of b is lost while its link is down"
+    interval: 1h
+    input_series:
+      - {series: 'ha_unavailable_seconds_total{service="postgres",scope="a"}', values: 0+60x10}
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="north",cause="site_silent"}', values: 1x10}
+      - {series: 'ALERTS{alertname="SiteLinkDown",target_site="north"}', values: 1x10}
+      - {series: 'ha_unavailable_seconds_total{service="postgres",scope="b"}', values: 0+60x10}
+      - {series: 'ha_cause_info{service="postgres",scope="b",who="south",cause="site_silent"}', values: 1x10}
+      - {series: 'ALERTS{alertname="SiteLinkDown",target_site="south"}', values: 1x10}
+      - {series: 'ha_service_up{service="site",scope="south"}', values: 0x10}
+    promql_expr_test:
+      - eval_time: 2h
+        expr: sum by (scope) (month:growth_seconds)
+        exp_samples: [{labels: '{scope="a"}', value: 0}, {labels: '{scope="b"}', value: 60}]
