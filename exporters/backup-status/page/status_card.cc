@@ -11,6 +11,11 @@ constexpr double kWalWaitSeconds = 900;
 constexpr std::uint64_t kWalWaitingSegments = 2;
 constexpr double kUncheckedSeconds = 86'400;
 
+// The backups do not show whether a database was upgraded or has shrunk on purpose, or has come back empty.
+constexpr char kCheckDataFirst[] =
+    "Check that the database has its data. If it does not, stop the backup job, because new backups would expire the "
+    "good ones.";
+
 std::string AgoAt(double unix_seconds, const Now& now) {
   return AgoText(unix_seconds, now) + " (at " + ClockText(unix_seconds, now) + ")";
 }
@@ -67,7 +72,7 @@ std::optional<Problem> RunProblem(const BackupSnapshot& backup, const Now& now) 
     return Problem{&cause::kNoValidBackup,
                    "The present cluster of " + name + " has no backup",
                    "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
-                   {{"Do now", "Make a full backup."}}};
+                   {{"Do now", kCheckDataFirst}, {"If it does", "Make a full backup."}}};
   if (const auto& wal = backup.lacked_wal; wal && none_left && !failed)
     return Problem{
         &cause::kNoValidBackup,
@@ -94,7 +99,10 @@ std::optional<Problem> RunProblem(const BackupSnapshot& backup, const Now& now) 
                     {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
     AddLastGood(backup, now, problem);
     if (due) problem.rows.emplace_back(overdue ? "Overdue since" : "Needed by", ClockText(due->deadline, now));
-    problem.rows.emplace_back("Do now", "Fix the cause, then start the backup again.");
+    const bool has_shrunk =
+        backup.last_run->outcome == LastRun::kMissingDatabase || backup.last_run->file.state == FileState::kTooSmall;
+    if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
+    problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
     if (backup.last_run->outcome == LastRun::kMissingDatabase)
       problem.rows.emplace_back("If it is gone for good", "Add " +
                                                               AsConfiguredPattern(backup.last_run->file.file.name) +
@@ -135,9 +143,8 @@ std::optional<Problem> RunProblem(const BackupSnapshot& backup, const Now& now) 
 }
 
 std::string StrayTimelineAdvice(const std::string& timeline) {
-  return "A test restore has probably archived " + timeline +
-         ". Move its history file and segments out of the archive. Until then, recover with recovery_target_timeline = "
-         "'current'.";
+  return "A test restore or a second leader has archived " + timeline +
+         ". Find that server, as the runbook describes. Meanwhile, recover with recovery_target_timeline = 'current'.";
 }
 
 std::optional<Problem> WalProblem(const BackupSnapshot& backup, const Now& now) {
@@ -157,13 +164,15 @@ std::optional<Problem> WalProblem(const BackupSnapshot& backup, const Now& now) 
     return Problem{&cause::kWalGap,
                    name + " cannot be recovered to a point in time",
                    "The WAL archive and the base backups are of clusters with different system identifiers.",
-                   {{"Do now", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
+                   {{"Do now", kCheckDataFirst},
+                    {"If it does", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
   if (chain.dead_end) {
     const std::string highest = "timeline " + std::to_string(*chain.dead_end);
     return Problem{&cause::kWalGap,
                    "A recovery of " + name + " would not reach the newest WAL",
                    "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
-                   {{"If the primary is on " + highest, "Stop the former primary, and make a new base backup."},
+                   {{"If the primary is on " + highest,
+                     "Another server may still accept writes: see PostgresSplitBrain. Then make a new base backup."},
                     {"If it is not", StrayTimelineAdvice(highest)}}};
   }
   if (chain.missing > 0) {
@@ -263,7 +272,7 @@ std::optional<Problem> CopiesProblem(const BackupSnapshot& backup, const Now&) {
                      repository + " has no current backup of " + options.name,
                      copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
                                      : "Its newest backup would not restore the present cluster.",
-                     {{"Do now", "Check the job that backs up to that repository, and make a full backup there."}}};
+                     {{"Do now", "Check the job that backs up to that repository."}}};
   return std::nullopt;
 }
 
@@ -285,7 +294,7 @@ std::optional<Problem> SpaceProblem(const BackupSnapshot& backup, const Now&) {
         "The next backup of " + backup.options.name + " will not fit into " + backup.options.places.at(i).name,
         "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " +
             BytesInWords(listing->space->free_bytes) + " are free.",
-        {{"Do now", "Free some space, or enlarge the file system."}}};
+        {{"Do now", "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
   }
   return std::nullopt;
 }
@@ -383,7 +392,9 @@ std::vector<Problem> ProblemsOf(const BackupSnapshot& backup, const Now& now) {
     problems.push_back({&cause::kOlderBackupBroken,
                         "An older backup of " + backup.options.name + " would not restore",
                         "",
-                        {{"Do now", "Find what damaged it. Then remove it with pgbackrest expire --set."}}});
+                        {{"Do now",
+                          "Find what damaged it, and make a full backup. Do not expire it before that, because the "
+                          "backups that build on it would be removed too."}}});
   return problems;
 }
 

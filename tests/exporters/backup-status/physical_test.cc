@@ -405,6 +405,8 @@ TEST_F(PhysicalTest, PgbackrestDataThatCannotBeSeenIsNotVerified) {
 TEST_F(PhysicalTest, AnUpgradedStanzaHasNoBackupOfItsNewCluster) {
   Polling polling(WritePgbackrest(2) + Wal("repo/archive/s"));
   EXPECT_THAT(polling.Result(), Says("valid, lost. The present cluster of orders has no backup"));
+  // A database that came back empty looks the same, and its first backups would expire the good ones.
+  EXPECT_THAT(polling.Result(), HasSubstr("Do now: Check that the database has its data."));
   EXPECT_EQ(polling.Poll().wal_recovery_point, std::nullopt);
 }
 
@@ -453,6 +455,9 @@ TEST_F(PhysicalTest, ATimelineFromATestRestoreIsNamedAsTheCause) {
   EXPECT_THAT(polling.Result(), HasSubstr("does not lead to the newest timeline"));
   Write("b/1/", PlainFormat(Cluster(3), 3), 2h);
   EXPECT_THAT(polling.Result(), HasSubstr("does not lead to the newest timeline"));
+  // The archive alone does not show which server the clients use, so its files stay where they are.
+  EXPECT_THAT(polling.Result(),
+              HasSubstr("A test restore or a second leader has archived timeline 2. Find that server"));
 }
 
 TEST_F(PhysicalTest, AStanzaWithoutBackupsHasNone) {

@@ -29,6 +29,20 @@ TEST(BackupPage, AGoodBackupShowsItsRecoveryPoint) {
   EXPECT_EQ(report.strips[0].words, "2 runs, all good");
 }
 
+TEST(BackupPage, OnlyABackupThatHasShrunkAsksForACheckOfTheDatabase) {
+  auto advice = [](std::int64_t bytes, FileState state) {
+    Watched w;
+    const std::vector<BackupFile> files = {FileOf(0), FileOf(6), FileOf(12), FileOf(18, bytes)};
+    w.List(19, "disk", files);
+    for (auto& file : files) w.Read(19, file, &file == &files.back() ? state : FileState::kValid);
+    return w.Card(19).rows;
+  };
+  EXPECT_THAT(advice(3'000, FileState::kValid),
+              testing::Contains(testing::Pair("Do now", HasSubstr("Check that the database has its data"))));
+  EXPECT_THAT(advice(900'000, FileState::kTruncated),
+              testing::Contains(testing::Pair("Do now", "Fix the cause, then start the backup again.")));
+}
+
 TEST(BackupPage, AFailedBackupComesFirstWithItsReason) {
   Watched good = Good(), bad = Good();
   bad.Run(6.5, {.started = kMidnight + 6.2 * 3600,
