@@ -81,6 +81,8 @@ services:
       - --cluster.listen-address=${LISTEN_ADDRESS}:9094
       - --cluster.peer=${ON_PREMISE_ADDRESS:?}:9094
       - --cluster.peer=${CLOUD_ADDRESS:-${ON_PREMISE_ADDRESS}}:9094
+      # The second Alertmanager waits this long for the first, and then sends what it knew before. A long wait repeats ended pages.
+      - --cluster.peer-timeout=3s
     volumes: ["alertmanager-config:/etc/alertmanager:ro", "alertmanager:/alertmanager"]
 
   node-exporter:
