@@ -80,8 +80,7 @@ std::vector<Unmatched> UnmatchedSitesOf(const Deployment& deployment) {
   std::set<std::string> occupied;
   for (const std::string& server : servers) {
     const std::string host = ParseHostPort(server).value_or(HostPort{"localhost"}).host;  // Or it is a Unix socket.
-    std::string site(SiteOf(sites, server));
-    if (const auto machine = FindMachine(host); machine && site.empty()) site = machine->site;
+    const std::string site = SiteOfServer(sites, server);
     occupied.insert(site);
     if (site.empty())
       unmatched.push_back(

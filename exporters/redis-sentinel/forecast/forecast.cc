@@ -209,6 +209,7 @@ std::vector<ServicePart> PartsOf(const SetSnapshot& set) {
       part.healthy = Scenario{set, {}}.KeepsReplicating(name) || IsVouchedFor(set, name);
     }
   }
+  if (const auto master = RememberedMaster(set)) add(*master, *master).role = "master";
   for (auto& sentinel : set.expected_sentinels)
     add(SentinelPart(sentinel), sentinel).healthy =
         std::ranges::count(set.views, sentinel, &SentinelView::sentinel) > 0;

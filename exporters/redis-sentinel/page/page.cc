@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "exporters/redis-sentinel/verdict/diagnosis.h"
+
 namespace {
 
 const Metric kSentinelUp("redis_sentinel_sentinel_up", Type::kGauge,
@@ -29,12 +31,12 @@ const Metric kSubscribed("redis_sentinel_subscribed", Type::kGauge,
                          "subscription or does not respond, and failovers are measured by polls alone.",
                          "sentinel");
 const Metric kNodeSite("redis_sentinel_node_site_info", Type::kInfo,
-                       "The site of a node, by the address that it announces. Absent: on none of the "
-                       "configured sites.",
+                       "The site of a node, by the address that it announces and the keys sites and machines. Absent: "
+                       "neither has that address.",
                        "master_name", "node", "target_site");
 const Metric kSentinelSite("redis_sentinel_sentinel_site_info", Type::kInfo,
-                           "The site of a Sentinel, by the address that it announces. Absent: on none of "
-                           "the configured sites.",
+                           "The site of a Sentinel, by the address that it announces and the keys sites and machines. "
+                           "Absent: neither has that address.",
                            "sentinel", "target_site");
 
 // How late the collector may be in confirming a subscription.
@@ -66,8 +68,10 @@ void ExportEvents(const std::string& sentinel, const Heard::Of& received, Instan
 }
 
 void ExportSitesOfNodes(const SetSnapshot& set, Samples& out) {
-  for (auto& node : set.node_names) {
-    const std::string_view site = SiteOf(set.options.sites, node);
+  std::set<std::string> nodes = set.node_names;
+  if (const auto master = RememberedMaster(set)) nodes.insert(*master);
+  for (auto& node : nodes) {
+    const std::string site = SiteOfServer(set.options.sites, node);
     ShowSiteOfHolder(set.service.options(), node, site, out);
     if (!site.empty()) out.Add(kNodeSite, {set.nodes.master_name, node, site}, 1);
   }
@@ -108,7 +112,7 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
   ExportSentinels(snapshot, now.at, out);
   for (auto& sentinel : snapshot.sentinels) {
     ExportEvents(sentinel, snapshot.events.of(sentinel), now.at, out);
-    const std::string_view site = SiteOf(snapshot.options.sites, sentinel);
+    const std::string site = SiteOfServer(snapshot.options.sites, sentinel);
     if (!site.empty()) out.Add(kSentinelSite, {sentinel, site}, 1);
   }
   for (auto& [name, set] : snapshot.sets) {

@@ -198,6 +198,11 @@ std::vector<std::string> MemberNodes(const SetSnapshot& set) {
   return names;
 }
 
+std::optional<std::string> RememberedMaster(const SetSnapshot& set) {
+  if (!set.node_names.empty() || set.service.last_holder().empty()) return {};
+  return set.service.last_holder();
+}
+
 std::vector<Found> CausesOf(const SetSnapshot& set) {
   std::vector<Found> causes;
   const Tri up(set.headline.up);

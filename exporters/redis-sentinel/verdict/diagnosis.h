@@ -51,6 +51,8 @@ bool IsRetired(const SetSnapshot& set, const std::string& name);
 
 // One name for each server of the set. Removed and foreign nodes, and the old addresses of moved ones, are left out.
 std::vector<std::string> MemberNodes(const SetSnapshot& set);
+// The last master according to the state file, while no node is known. It tells where an unreachable set stands.
+std::optional<std::string> RememberedMaster(const SetSnapshot& set);
 
 // The servers that are assumed to have failed, by address.
 struct FailedServers {
