@@ -111,6 +111,7 @@ void FailoverHistory::Commit(Record record, Service& service) {
   phases_.Changed(record.phases);
   figures_ = std::move(record.figures);
   former_master_ = std::move(record.former_master);
+  earlier_loss_.reset();
   amended_.reset();
   unconfirmed_.reset();
 }
@@ -133,11 +134,24 @@ void FailoverHistory::ObserveNode(const RedisEvidence& e, const WatchedNode& nod
   if (ended || due) AmendLoss(e.end, service);
 }
 
+void FailoverHistory::ResumeLoss(const Membership& members, const Service& service) {
+  const Info* master = members.nodes.Of(members.master()).info();
+  if (former_master_ || service.failovers().empty() || master == nullptr) return;
+  const FailoverFact& change = service.failovers().back();
+  Departure former(change.from, members.nodes.Of(change.from).marks);
+  if (!former.Succeeded(*master)) return;
+  former_master_ = std::move(former);
+  earlier_loss_ = change.loss;
+}
+
 void FailoverHistory::AmendLoss(Instant at, Service& service) {
   if (!former_master_->known() || service.failovers().empty()) return;
   amended_ = at;
   FailoverFact fact = service.failovers().back();
   fact.loss = former_master_->loss();
+  if (earlier_loss_)  // The writes between the two measurements are unknown, so only lower bounds remain.
+    fact.loss = {.low_seconds = earlier_loss_->low_seconds.value_or(0) + fact.loss.low_seconds.value_or(0),
+                 .low_bytes = std::max(earlier_loss_->low_bytes, fact.loss.low_bytes)};
   service.Amend(std::move(fact));
 }
 
@@ -146,6 +160,11 @@ ChangeFigures FailoverHistory::Figures() const {
   figures.phase_seconds.merge(phases_.seconds());
   const auto writes = former_master_ && former_master_->known() ? former_master_->writes() : std::nullopt;
   if (!writes) return figures;
+  if (earlier_loss_) {
+    figures.lost_low_writes = figures_.lost_low_writes.value_or(0) + writes->low;
+    figures.lost_writes = figures.lost_high_writes = {};
+    return figures;
+  }
   figures.lost_low_writes = writes->low;
   figures.lost_writes = writes->best;
   figures.lost_high_writes = writes->high;

@@ -40,14 +40,24 @@ class NodeRegistry {
   std::set<std::string> Names(const std::string& master, Instant now) const;
   Duration stale_after() const { return stale_after_; }
 
+  // Which process held the data at each address survives a restart, as a JSON object.
+  JsonValue Save(const Now& now) const;
+  void Restore(JsonView saved, const Now& now);
+  int revision() const { return revision_; }
+
  private:
+  WatchedNode& Add(const std::string& name);
   void CountRejections(const NodeLook& look, Standing standing, Instant at, WatchedNode& node);
   void TraceLineage(const Info& info, Standing standing, Instant at, Lineage& lineage);
 
   Duration stale_after_{}, slow_after_{}, forget_after_{};
   double canary_writes_per_second_ = 0;
   AcceptedWork work_;
+  bool has_sentinels_ = false;
+  int revision_ = 0;
   NodesByName nodes_;
+  std::map<std::string, Lineage> recalled_;         // From the state file, until the address is listed again.
+  std::optional<long long> master_keys_;            // At the latest poll of the master.
   std::map<std::string, Instant> replication_ids_;  // Of the data that clients wrote, and when each was last in use.
   bool renames_work_ = false;                       // The Sentinels have promoted a node whose commands are renamed.
 };

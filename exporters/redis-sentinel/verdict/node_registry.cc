@@ -1,6 +1,8 @@
 #include "exporters/redis-sentinel/verdict/membership.h"
 
 #include <algorithm>
+#include <cmath>
+#include <tuple>
 
 #include "common/system/errors.h"
 
@@ -9,6 +11,9 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t kMaxNodes = 200, kMaxReplicationIds = 100;
+// The state file must stay small even with 200 masters.
+constexpr std::size_t kMaxSavedNodes = 6;
+constexpr long long kMaxKeys = 1LL << 50;
 
 // The run ID that a Sentinel reports takes precedence, because 127.0.0.1 leads the exporter to a different server.
 const std::string& RunIdOf(const NodesByName& nodes, const std::string& name) {
@@ -21,10 +26,9 @@ const std::string& RunIdOf(const NodesByName& nodes, const std::string& name) {
 // Whether a newly found process holds a different data set. A former master may come back without its replication ID.
 // It then has the keys of its last snapshot, or none, plus what clients have written since it started. A tenth more
 // keys indicate a different server. So do a tenth fewer, if the process was already running while ours still was.
-bool HasOtherKeys(long long keys, const Info& info, const Lineage& lineage, Instant at) {
-  const long long ours = *lineage.keys;
+bool HasOtherKeys(long long keys, long long ours, const Info& info, const Lineage& lineage, Instant at) {
   const long long loaded = keys - std::min(keys, info.unsaved_changes.value_or(0));
-  const bool ran_before = info.uptime && at - *info.uptime < lineage.last_seen - 1s;
+  const bool ran_before = lineage.keys && info.uptime && at - *info.uptime < lineage.last_seen - 1s;
   return 10 * (loaded - ours) > ours || (ran_before && keys > 0 && 10 * (ours - keys) > ours);
 }
 
@@ -44,24 +48,34 @@ bool IsForeign(const NodesByName& nodes, const std::string& name) {
   const Info& info = *node->second.info();
   const Lineage& lineage = node->second.lineage;
   if (info.role == Role::kReplica) return lineage.replaced;
-  return info.role == Role::kMaster && lineage.run_id != info.run_id && (!lineage.was_announced || lineage.replaced);
+  // Calling a second master foreign would hide a split brain, so at an address of the set that needs evidence.
+  const bool is_our_address = lineage.was_announced || lineage.is_listed;
+  return info.role == Role::kMaster && lineage.run_id != info.run_id && (!is_our_address || lineage.replaced);
 }
 
 void NodeRegistry::Configure(const DeploymentOptions& options) {
   stale_after_ = HoldsFor(options.look_interval, options.look_deadline);
   slow_after_ = options.look_deadline / 4;
   forget_after_ = options.forget_after;
+  has_sentinels_ = !options.standalone();
   // The canary increments its key, and renews its expiry.
   canary_writes_per_second_ = options.canary.interval > Duration::zero() ? 2 / Seconds(options.canary.interval) : 0;
   for (auto& [name, node] : nodes_) node.reached = false;  // A new address_map may lead somewhere else.
+}
+
+WatchedNode& NodeRegistry::Add(const std::string& name) {
+  WatchedNode& node = nodes_[name];
+  if (auto recalled = recalled_.extract(name)) node.lineage = std::move(recalled.mapped());
+  return node;
 }
 
 void NodeRegistry::List(const HostPort& address, const std::string& run_id, Instant at) {
   if (address.port == 0 && !IsUnixSocket(address.host)) return;
   const std::string name = ToText(address);
   if (nodes_.size() >= kMaxNodes && !nodes_.contains(name)) return;
-  WatchedNode& node = nodes_[name];
+  WatchedNode& node = Add(name);
   node.listed = at;
+  node.lineage.is_listed = has_sentinels_;
   if (!run_id.empty()) node.reported_run_id = run_id;
 }
 
@@ -130,7 +144,12 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   // The Sentinels will report the new run ID as well.
   if (HasRestarted(node, info) && !IsLoopback(look.node)) node.reported_run_id = info.run_id;
   if (!info.run_id.empty()) node.run_id = info.run_id;
+  auto identity = [&lineage = node.lineage] {
+    return std::tuple(lineage.run_id, lineage.compared_run_id, lineage.was_announced);
+  };
+  const auto identity_before = identity();
   TraceLineage(info, standing, e.end, node.lineage);
+  revision_ += identity() != identity_before;
   if (!IsLoadedMaster(info)) return node.master_since.reset();
   if (!node.master_since) node.master_since = e.end;
   Remember(info, e.begin, e.end, node.marks);
@@ -162,24 +181,35 @@ void NodeRegistry::CountRejections(const NodeLook& look, Standing standing, Inst
 // A server belongs to the set if clients are sent to it, or if it shares the history of the data that they wrote.
 void NodeRegistry::TraceLineage(const Info& info, Standing standing, Instant at, Lineage& lineage) {
   const auto keys = KeysOf(info);
-  if (lineage.compared_run_id != info.run_id && !info.loading.value_or(false)) {
+  const bool prefers_master = master_keys_ && (!lineage.keys || lineage.is_recalled);
+  const std::optional<long long> ours = prefers_master ? master_keys_ : lineage.keys;
+  const bool awaits_master = lineage.is_recalled && !master_keys_ && standing == Standing::kNotAnnounced;
+  if (lineage.compared_run_id != info.run_id && ours && !awaits_master && !info.loading.value_or(false)) {
     lineage.compared_run_id = info.run_id;
-    lineage.other_keys = keys && lineage.keys && HasOtherKeys(*keys, info, lineage, at);
+    lineage.other_keys = keys && HasOtherKeys(*keys, *ours, info, lineage, at);
   }
   const bool restarted = !lineage.run_id.empty() && lineage.run_id != info.run_id;
   // Without a responding Sentinel, nothing confirms that clients are still sent to this address.
   const bool doubtful = standing == Standing::kAnnouncedUnconfirmed && restarted && lineage.other_keys;
   const bool serves_clients = info.role == Role::kMaster && standing != Standing::kNotAnnounced && !doubtful;
-  if (serves_clients && !info.replication_id.empty()) replication_ids_[info.replication_id] = at;
-  if (replication_ids_.size() > kMaxReplicationIds)
+  if (serves_clients) {
+    lineage.was_announced = true;
+    if (!info.loading.value_or(false)) master_keys_ = keys;
+    // The second ID is that of its predecessor, which this process may never have seen as the master.
+    RecallHistory(info.second_replication_id, at);
+    RecallHistory(info.replication_id, at);
+  }
+  while (replication_ids_.size() > kMaxReplicationIds)
     replication_ids_.erase(std::ranges::min_element(replication_ids_, {}, [](auto& entry) { return entry.second; }));
   const bool descends = replication_ids_.contains(info.second_replication_id);
   // A new process that loaded old data has a second replication ID without having been promoted.
-  const bool shares_history = replication_ids_.contains(info.replication_id) || (descends && !restarted);
+  const bool shares_history =
+      replication_ids_.contains(info.replication_id) || (descends && (!restarted || lineage.is_recalled));
   if (serves_clients || shares_history) {
     lineage.run_id = info.run_id;
     lineage.keys = keys;
     lineage.last_seen = at;
+    lineage.is_recalled = false;
   }
   if (info.role != Role::kReplica) {
     lineage.replaced = lineage.run_id != info.run_id && lineage.other_keys && !descends;
@@ -194,7 +224,7 @@ void NodeRegistry::TraceLineage(const Info& info, Standing standing, Instant at,
 }
 
 void NodeRegistry::MarkAnnounced(const std::string& name, bool promoted) {
-  WatchedNode& master = nodes_[name];
+  WatchedNode& master = Add(name);
   master.lineage.was_announced = true;
   if (promoted && master.renames) TrustRenames();
 }
@@ -206,4 +236,39 @@ void NodeRegistry::RecallHistory(const std::string& replication_id, Instant at) 
 void NodeRegistry::TrustRenames() {
   renames_work_ = true;
   for (auto& [other, node] : nodes_) node.renames = false;
+}
+
+JsonValue NodeRegistry::Save(const Now& now) const {
+  JsonObject saved;
+  auto add = [&](const std::string& name, const Lineage& lineage) {
+    if (saved.size() == kMaxSavedNodes || lineage.run_id.empty() || !lineage.keys) return;
+    JsonObject entry = {{"run_id", lineage.run_id},
+                        {"keys", *lineage.keys},
+                        {"seen_unix_seconds", std::floor(now.Unix(lineage.last_seen))},
+                        {"announced", lineage.was_announced}};
+    if (lineage.compared_run_id != lineage.run_id) {
+      entry.emplace_back("compared_run_id", lineage.compared_run_id);
+      entry.emplace_back("other_keys", lineage.other_keys);
+    }
+    saved.emplace_back(name, std::move(entry));
+  };
+  for (auto& [name, node] : nodes_) add(name, node.lineage);
+  for (auto& [name, lineage] : recalled_) add(name, lineage);
+  return saved;
+}
+
+void NodeRegistry::Restore(JsonView saved, const Now& now) {
+  for (auto& [name, entry] : saved.Members()) {
+    if (recalled_.size() == kMaxSavedNodes) break;
+    Lineage& lineage = recalled_[std::string(name)];
+    lineage.is_recalled = true;
+    lineage.was_announced = entry["announced"].Bool() == true;
+    lineage.run_id = entry["run_id"].String().value_or("");
+    lineage.keys = std::clamp(entry["keys"].Integer().value_or(0), 0LL, kMaxKeys);
+    const double seen = entry["seen_unix_seconds"].Number().value_or(0);
+    lineage.last_seen = now.AtUnix(std::min(std::max(seen, 0.0), now.unix_seconds));
+    lineage.compared_run_id = entry["compared_run_id"].String().value_or(lineage.run_id);
+    lineage.other_keys = entry["other_keys"].Bool() == true;
+  }
+  for (auto& [name, node] : nodes_) Add(name);
 }

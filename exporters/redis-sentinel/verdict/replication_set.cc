@@ -118,6 +118,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());
   if (split_brain_.proven()) availability_.PollFast(e.end);
   if (is_master) history_.ObserveSuccessor(look, e.end, service());
+  if (split_brain_.proven()) history_.ResumeLoss(members_, service());
   history_.ObserveNode(e, *node, service());
   availability_.ObserveNode(e, look, outcome, same_process, ContextAt(now));
   if (is_master && result == Result::kFail) {
@@ -339,6 +340,7 @@ JsonObject ReplicationSet::Save(const Now& now) const {
           {"told", members_.announcement.Save()},
           {"servers", size_.Save()},
           {"data", incidents_.Save(now)},
+          {"nodes", members_.nodes.Save(now)},
           {"renames_work", members_.nodes.renames_work()},
           {"promotion_failed", failover_.state().promotion_failed},
           {"found_through", JsonArray(found_through_.begin(), found_through_.end())}};
@@ -351,6 +353,7 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
   for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
   if (!HasSameSeeds()) return;
   incidents_.Restore(saved["data"], now);
+  members_.nodes.Restore(saved["nodes"], now);
   if (const auto& served = incidents_.served()) members_.nodes.RecallHistory(served->replication_id, now.at);
   if (saved["renames_work"].Bool() == true) members_.nodes.TrustRenames();
   if (saved["promotion_failed"].Bool() == true) failover_.RecallFailedPromotion();
@@ -358,5 +361,5 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
 
 int ReplicationSet::saved_revision() const {
   return history_.revision() + members_.announcement.revision() + incidents_.incidents().revision() + size_.revision() +
-         found_through_revision_;
+         found_through_revision_ + members_.nodes.revision();
 }

@@ -72,6 +72,8 @@ class FailoverHistory {
   // These amend the data loss of the service's last change.
   void ObserveSuccessor(const NodeLook& look, Instant at, Service& service);
   void ObserveNode(const RedisEvidence& evidence, const WatchedNode& node, Service& service);
+  // During a split brain: measures the loss from now on if an earlier process, or none, saw the change that began it.
+  void ResumeLoss(const Membership& members, const Service& service);
 
   ChangeFigures Figures() const;
   const std::optional<Departure>& former_master() const { return former_master_; }
@@ -98,6 +100,7 @@ class FailoverHistory {
   ChangeFigures figures_;  // The figures that are final. After a restart of the exporter, all are.
   FailoverPhases phases_;
   std::optional<Departure> former_master_;  // Absent if the change was not observed.
+  std::optional<Loss> earlier_loss_;        // Set if the measurement was resumed: what had been lost until then.
   std::optional<Instant> amended_;
   std::optional<Record> unconfirmed_;  // The master at the new address has not responded yet.
 };

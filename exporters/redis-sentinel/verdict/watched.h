@@ -31,6 +31,8 @@ struct Lineage {
   std::string compared_run_id;    // Of the last process whose key count was compared with `keys`.
   bool other_keys = false;        // The result: the count is that of a different data set.
   bool replaced = false;          // A different server has this address now.
+  bool is_listed = false;         // The Sentinels of this set know the address.
+  bool is_recalled = false;       // `keys` is from the state file, and may be outdated.
 };
 
 // Tracks a counter of INFO that rises while something is wrong. A run of rises ends after `max_gap` without one.
