@@ -21,6 +21,10 @@ constexpr Cause kNotRunning{"not_running", "the connection is refused, so Redis 
 constexpr Cause kMasterUnresponsive{"silent", "it does not respond", "", kNoMaster, FaultLevel::kOutage};
 constexpr Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
                            FaultLevel::kOutage};
+constexpr Cause kUnknownMaster{
+    "replica_of_unknown_host", "it has become a replica of an unknown host",
+    "Read its log, which names the client that ran REPLICAOF. If that host is not yours, treat it as a break-in.",
+    kNoMaster, FaultLevel::kOutage};
 
 constexpr Cause kBusy{"busy", "a script or a module command blocks it",
                       "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster,
@@ -427,6 +431,7 @@ const Cause& WhileUp(const Cause& cause) {
                                      VariantOf(kOutOfMemory, FaultLevel::kDefect, "RedisMemoryNearLimit"),
                                      VariantOf(kSnapshotFailed, FaultLevel::kDefect, "RedisRdbFailing"),
                                      VariantOf(kTooManyClients, FaultLevel::kDefect, "RedisClientsNearLimit"),
+                                     VariantOf(kUnknownMaster, FaultLevel::kDefect, kReplicaMissing),
                                      VariantOf(kBusy, FaultLevel::kDefect, kReplicaMissing),
                                      VariantOf(kExporterRejected, FaultLevel::kDefect, kReplicaMissing),
                                      VariantOf(kExpiredCertificate, FaultLevel::kDefect, kNeedsAttention),

@@ -8,7 +8,7 @@
 // the alerts use their texts.
 
 // The announced master is down. See also kWriteRefusals.
-extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kBusy, kNameUnresolved, kEmptied;
+extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kUnknownMaster, kBusy, kNameUnresolved, kEmptied;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
 extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails;
 // The Sentinels can neither tell clients where the master is, nor replace it.

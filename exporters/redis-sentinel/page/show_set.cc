@@ -67,6 +67,15 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
   for (auto* refusal : kWriteRefusals) out.Add(kRefusing, {nodes.master_name, refusal->name}, refusal == reason);
 }
 
+void ShowCausesOfMaster(const SetSnapshot& set, Samples& out) {
+  for (const Found& found : CausesWithObstacles(set)) {
+    const std::string text = TextOf(set.nodes, found);
+    Cause cause = *found.cause;
+    cause.is = text;
+    ShowCauses("redis", set.nodes.master_name, {{&cause, found.who}}, out);
+  }
+}
+
 }  // namespace
 
 void ShowSet(const SetSnapshot& set, Samples& out) {
@@ -86,7 +95,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowLists(nodes, set.views, out);
   ShowLoop(nodes, out);
   ExportViews(set, out);
-  ShowCauses("redis", name, CausesWithObstacles(set), out);
+  ShowCausesOfMaster(set, out);
   if (set.route != nullptr) {
     set.route->service().Show(nodes.now, {}, out);
     ShowCauses(set.route->service().options().service, name, CausesOfRoute(set), out);

@@ -35,8 +35,8 @@ std::string_view WordsOf(Eligibility eligibility) {
 }
 
 // "10.0.0.1:6379: it is still loading its data"
-std::string InWords(const Found& found) {
-  const std::string is(found.cause->is);
+std::string InWords(const SetSnapshot& set, const Found& found) {
+  const std::string is = TextOf(set.nodes, found);
   return found.who.empty() ? Capitalised(is) : found.who + ": " + is;
 }
 
@@ -83,7 +83,7 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
     card.lead = "New clients have failed " + ForSince(since, set.nodes.now) + ". Connected ones may still be served.";
   else if (!set.last_failure.empty())
     card.lead = "Most requests have failed " + ForSince(since, set.nodes.now) + ", with short successes in between.";
-  for (auto& found : causes) card.rows.emplace_back("Why", InWords(found) + ".");
+  for (auto& found : causes) card.rows.emplace_back("Why", InWords(set, found) + ".");
   AddClientError(set, causes, card);
   auto master = set.nodes.all.find(set.nodes.announced);
   if (causes.empty() && master != set.nodes.all.end() && master->second.result == Result::kOk) {
@@ -120,7 +120,7 @@ ReportCard UnknownCard(const SetSnapshot& set, const std::vector<Found>& causes,
     card.rows.emplace_back("Why", Capitalised(sentinel_errors) + ".");
     return card;
   }
-  for (auto& found : causes) card.rows.emplace_back("Why", InWords(found) + ".");
+  for (auto& found : causes) card.rows.emplace_back("Why", InWords(set, found) + ".");
   AddMasterError(set.nodes, card);
   if (!sentinel_errors.empty()) {
     card.rows.emplace_back("Sentinels", sentinel_errors + ".");
@@ -137,7 +137,7 @@ ReportCard RivalMastersCard(const SetSnapshot& set) {
       "The Sentinels send clients to masters that share no data. One of them is " + set.nodes.announced + ".",
       {},
       std::string(kRivalMaster.runbook)};
-  for (auto& rival : set.rival_masters) card.rows.emplace_back("Why", InWords({&kRivalMaster, rival}) + ".");
+  for (auto& rival : set.rival_masters) card.rows.emplace_back("Why", InWords(set, {&kRivalMaster, rival}) + ".");
   card.rows.emplace_back("Do now",
                          "Choose one master, as the runbook describes. If these Sentinels belong to different "
                          "deployments, configure each deployment separately.");
@@ -195,7 +195,7 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
   auto is_note = [](const Found& found) { return found.cause->level == FaultLevel::kNote; };
   std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.cause->level; });
   for (auto& found : causes) {
-    card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(found) + ".");
+    card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(set, found) + ".");
     if (!is_note(found) && !found.cause->do_now.empty())
       card.rows.emplace_back(found.who.empty() ? "Do now" : "Do now on " + found.who, found.cause->do_now);
   }
@@ -314,6 +314,8 @@ std::vector<ReportCell> RowOf(const SetSnapshot& set, const std::string& name) {
   if (IsForeign(set.nodes.all, name))
     return {
         {name}, {"Replica of another master, " + ToText(info->master.value()), true}, {""}, EligibilityCell(set, name)};
+  if (const auto master = UnknownMasterOf(set.nodes, name); master && (is_master || info->link_up != true))
+    return {{name}, {"Replica of an unknown host, " + *master, true}, {""}, EligibilityCell(set, name)};
   const auto lag = LagOf(node, set.nodes);
   return {{name},
           !info->link_up   ? ReportCell{"Replica"}
@@ -336,13 +338,13 @@ std::vector<std::string> UnmetObjectives(const SetSnapshot& set) {
 
 std::vector<Story> EventsOf(const SetSnapshot& set) {
   const Cause* cause = WhyDown(set.nodes);
-  std::string why = cause != nullptr ? InWords({cause, set.nodes.announced}) : "";
+  std::string why = cause != nullptr ? InWords(set, {cause, set.nodes.announced}) : "";
   for (auto* causes : {&set.blocking_clients, &set.last_failure})
-    if (why.empty() && !causes->empty() && causes->at(0).cause != nullptr) why = InWords(causes->at(0));
+    if (why.empty() && !causes->empty() && causes->at(0).cause != nullptr) why = InWords(set, causes->at(0));
   std::vector<Story> events = set.service.Stories(why);
   if (set.route != nullptr) {
     const std::vector<Found> causes = CausesOfRoute(set);
-    std::ranges::move(set.route->service().Stories(causes.empty() ? "" : InWords(causes.at(0))),
+    std::ranges::move(set.route->service().Stories(causes.empty() ? "" : InWords(set, causes.at(0))),
                       std::back_inserter(events));
   }
   std::ranges::move(set.incidents.Stories(set.nodes.master_name), std::back_inserter(events));

@@ -28,6 +28,8 @@ const WatchedNode* PolledMaster(const WatchedNodes& nodes) {
 
 // Why a replica is not connected, as far as the master's counters show it.
 const Cause* WhyNotReplicating(const WatchedNodes& nodes, const std::string& name) {
+  // A replica that has never been seen connected may know the master under another name.
+  if (UnknownMasterOf(nodes, name) && !nodes.all.at(name).lineage.partners.empty()) return &kUnknownMaster;
   const WatchedNode* master = PolledMaster(nodes);
   if (master == nullptr) return &kNotReplicating;
   if (IsCopying(nodes, name))
@@ -117,9 +119,26 @@ const Cause* WhyDown(const WatchedNodes& nodes) {
       fault == NetworkFault::kNoSuchName || fault == NetworkFault::kLookupFailed)
     return &kNameUnresolved;
   if (!poll.info) return master->refused ? &kNotRunning : &kMasterUnresponsive;
+  if (UnknownMasterOf(nodes, nodes.announced)) return &kUnknownMaster;
   if (const Cause* refusal = master->refusal.reason()) return refusal;
   if (poll.info->role == Role::kReplica) return &kIsReplica;
   return nodes.writes_fail ? &kCanaryFails : nullptr;
+}
+
+std::optional<std::string> UnknownMasterOf(const WatchedNodes& nodes, const std::string& name) {
+  const Info* info = nodes.Answer(name);
+  if (info == nullptr || info->role != Role::kReplica || !info->master) return {};
+  const std::string address = ToText(*info->master);
+  return IsKnownAddress(nodes.all, address) ? std::nullopt : std::optional(address);
+}
+
+std::string TextOf(const WatchedNodes& nodes, const Found& found) {
+  constexpr std::size_t kMaxAddressBytes = 72;
+  auto address = found.cause->name == kUnknownMaster.name ? UnknownMasterOf(nodes, found.who) : std::nullopt;
+  if (!address) return std::string(found.cause->is);
+  // A client has chosen this text, and it reaches notifications.
+  if (address->size() > kMaxAddressBytes || !ParseHostPort(*address).ok()) return std::string(found.cause->is);
+  return "it has become a replica of " + *address + ", an unknown host";
 }
 
 const Cause* WhyUnfit(const Info& info) {

@@ -15,6 +15,10 @@ std::vector<Found> CausesOf(const SetSnapshot& set);
 std::vector<Found> CausesOfRoute(const SetSnapshot& set);
 // Why the announced master accepts no writes. Null if it does, or if the cause is unknown.
 const Cause* WhyDown(const WatchedNodes& nodes);
+// The text of a cause, with the address of an unknown master in it. It fits into a label.
+std::string TextOf(const WatchedNodes& nodes, const Found& found);
+// The address of the master that a replica names, if that is no server of this set.
+std::optional<std::string> UnknownMasterOf(const WatchedNodes& nodes, const std::string& name);
 
 // The part of CausesOf() that concerns working servers and the Sentinels.
 std::vector<Found> DegradationsOf(const SetSnapshot& set);

@@ -67,8 +67,9 @@ struct Membership {
   NodeRegistry nodes = {};
   SentinelRegistry sentinels = {};
   Announcement announcement = {};
-  bool standalone = false;  // There are no Sentinels.
-  ServerNames names = {};   // Only without Sentinels.
+  bool standalone = false;        // There are no Sentinels.
+  ServerNames names = {};         // Only without Sentinels.
+  std::string named_master = {};  // The master that the only configured server last named, if the exporter polls it.
 
   const std::string& master() const { return announcement.master(); }
   // Whether `name` is an address of the announced master.
@@ -99,11 +100,10 @@ struct MasterChange {
 // the master.
 
 // Lists the configured servers, and those behind their names. If there is only one, also lists the replicas or the
-// master that it reports.
-void ListServers(const DeploymentOptions& options, Instant at, Membership& members);
+// master that it reports. `last_holder` is the master according to the state file, or empty.
+void ListServers(const DeploymentOptions& options, const std::string& last_holder, Instant at, Membership& members);
 
 // The node that has taken over as the master, or the first master to be found. `master_is_down`: an outage is open.
-// `last_holder` is the master according to the state file, or empty.
 std::optional<MasterChange> NewMaster(const Membership& members, bool master_is_down, const std::string& last_holder,
                                       Instant now);
 

@@ -32,7 +32,19 @@ bool HasOtherKeys(long long keys, long long ours, const Info& info, const Lineag
   return 10 * (loaded - ours) > ours || (ran_before && keys > 0 && 10 * (ours - keys) > ours);
 }
 
+void RecordPartners(const Info& info, std::set<std::string>& partners) {
+  if (partners.size() > kMaxNodes) partners.clear();
+  if (info.link_up == true && info.master) partners.insert(ToText(*info.master));
+  if (!info.replicas) return;
+  for (auto& replica : *info.replicas) partners.insert(ToText(replica.address));
+}
+
 }  // namespace
+
+bool IsKnownAddress(const NodesByName& nodes, const std::string& address) {
+  return nodes.contains(address) ||
+         std::ranges::any_of(nodes, [&](auto& item) { return item.second.lineage.partners.contains(address); });
+}
 
 bool IsSame(const NodesByName& nodes, const std::string& node, const std::string& other) {
   if (node == other) return true;
@@ -210,6 +222,7 @@ void NodeRegistry::TraceLineage(const Info& info, Standing standing, Instant at,
     lineage.keys = keys;
     lineage.last_seen = at;
     lineage.is_recalled = false;
+    RecordPartners(info, lineage.partners);
   }
   if (info.role != Role::kReplica) {
     lineage.replaced = lineage.run_id != info.run_id && lineage.other_keys && !descends;

@@ -83,7 +83,7 @@ void ReplicationSet::FollowNames(const ServerNames& names, Instant at) {
     split_brain_ = {};
   }
   members_.names = names;
-  ListServers(options_, at, members_);
+  ListServers(options_, service().last_holder(), at, members_);
 }
 
 void ReplicationSet::ConfigureRoute() {
@@ -218,7 +218,7 @@ void ReplicationSet::ObserveNewClient(const Look& poll, const std::string& serve
 }
 
 void ReplicationSet::ExplainOutage(const Found& found, Instant failed, const Now& now) {
-  if (found.cause != nullptr) service().Explain(now.Unix(failed), found.who + ": " + std::string(found.cause->is));
+  if (found.cause != nullptr) service().Explain(now.Unix(failed), found.who + ": " + TextOf(NodesAt(now), found));
 }
 
 void ReplicationSet::CountFailedClient(const Attempt& attempt, const Now& now) {
@@ -256,7 +256,7 @@ void ReplicationSet::FollowMajority(Instant at, const Now& now) {
 
 void ReplicationSet::FollowRoles(Instant at, const Now& now) {
   RecordFoundThrough();
-  ListServers(options_, at, members_);
+  ListServers(options_, service().last_holder(), at, members_);
   for (auto& name : members_.nodes.DropUnlisted(announced(), at)) split_brain_.Forget(name);
   // A name that has turned out to be that of several nodes does not say which of them was the master.
   const bool led_under_name = members_.names.Of(ParseHostPort(service().last_holder()).value_or(HostPort())).IsExpanded();

@@ -1,6 +1,7 @@
 #include "exporters/redis-sentinel/verdict/membership.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace {
 
@@ -23,9 +24,28 @@ void ReplaceMoved(const std::string& source, std::size_t new_addresses, Instant 
   for (auto& name : gone) members.nodes.Find(name)->was_replaced = true;
 }
 
+// Any client of a server can run REPLICAOF, and the exporter would send its password to that address. So the master
+// that `source` names is polled only if something shows that it has served this set.
+bool IsPlausibleMaster(const std::string& master, const std::string& source, const std::string& last_holder,
+                       const NodeRegistry& nodes) {
+  if (master == last_holder || IsKnownAddress(nodes.all(), master)) return true;
+  if (source == last_holder) return false;
+  const Info& info = *nodes.Of(source).info();
+  // Redis reports how long the link has been down only if it was up before.
+  return info.link_up == true || (last_holder.empty() && info.link_down);
+}
+
+// An address that was only named as the master, and has never responded, does not become a missing replica.
+void FollowNamedMaster(const std::string& named, const std::string& last_holder, Membership& members) {
+  if (WatchedNode* node = members.nodes.Find(named)) node->was_replaced = false;
+  const std::string before = std::exchange(members.named_master, named);
+  WatchedNode* former = members.nodes.Find(before);
+  if (former != nullptr && before != named && before != last_holder && !former->reached) former->was_replaced = true;
+}
+
 }  // namespace
 
-void ListServers(const DeploymentOptions& options, Instant at, Membership& members) {
+void ListServers(const DeploymentOptions& options, const std::string& last_holder, Instant at, Membership& members) {
   NodeRegistry& nodes = members.nodes;
   std::set<std::string> expected;
   bool any_expanded = false;
@@ -48,7 +68,9 @@ void ListServers(const DeploymentOptions& options, Instant at, Membership& membe
     if (!IsLoopback(ToText(address)) || IsLoopback(source)) nodes.List(address, "", at);
   };
   const std::size_t known = nodes.all().size();
-  if (info->master) list(*info->master);
+  const bool has_master = info->master && IsPlausibleMaster(ToText(*info->master), source, last_holder, nodes);
+  if (has_master) list(*info->master);
+  FollowNamedMaster(has_master ? ToText(*info->master) : "", last_holder, members);
   if (info->replicas) std::ranges::for_each(*info->replicas, list, &AttachedReplica::address);
   ReplaceMoved(source, nodes.all().size() - known, at, members);
 }

@@ -33,6 +33,7 @@ struct Lineage {
   bool replaced = false;          // A different server has this address now.
   bool is_listed = false;         // The Sentinels of this set know the address.
   bool is_recalled = false;       // `keys` is from the state file, and may be outdated.
+  std::set<std::string> partners;  // The masters and replicas with which it has shared the data, as it names them.
 };
 
 // Tracks a counter of INFO that rises while something is wrong. A run of rises ends after `max_gap` without one.
@@ -114,6 +115,8 @@ using NodesByName = std::map<std::string, WatchedNode>;
 // and 127.0.0.1 for the Sentinel beside it, are told so by different Sentinels.
 bool IsSame(const NodesByName& nodes, const std::string& node, const std::string& other);
 bool IsKnown(const NodesByName& nodes, const std::string& node);  // its run id is
+// Whether it is the address of a node, or one with which a node has shared the data.
+bool IsKnownAddress(const NodesByName& nodes, const std::string& address);
 // Whether it is a master with data of others, by its newest answer: the address is known, and the server is not.
 bool IsForeign(const NodesByName& nodes, const std::string& name);
 

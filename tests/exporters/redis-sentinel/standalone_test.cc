@@ -254,4 +254,97 @@ TEST(Standalone, SilentMasterIsUnknownWhileTheResolverFails) {
   EXPECT_FALSE(servers.service().open_outage());
 }
 
+const std::string kStranger = "203.0.113.7:8886";
+
+Info CutOffFrom(const std::string& master) {
+  Info info = ReplicaOf(master);
+  info.link_up = false;
+  return info;
+}
+
+std::string Why(const Servers& servers) { return servers.Status().now.rows.at(0).second; }
+
+TEST(Standalone, UnknownMasterIsNamedAndNeverPolled) {
+  Info copied = ReplicaOf(kStranger);
+  copied.replication_id = "other";
+  for (const Info& taken_over : {CutOffFrom(kStranger), copied}) {
+    Servers servers({k1});
+    servers.Run({{k1, MasterInfo()}});
+    for (bool restarts : {false, true}) {
+      if (restarts) servers.RestartExporter();
+      servers.Run({{k1, taken_over}});
+      EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k1));
+      EXPECT_EQ(servers.Up(), 0);
+      const std::string text = "it has become a replica of " + kStranger + ", an unknown host";
+      EXPECT_EQ(Why(servers), k1 + ": " + text + ".");
+      EXPECT_EQ(servers.Value("ha_cause_info", R"({service="redis",scope="mymaster",who=")" + k1 +
+                                                   R"(",cause="replica_of_unknown_host",is=")" + text + R"("})"),
+                1);
+    }
+    servers.Run({{k1, Promoted()}});
+    EXPECT_EQ(servers.Status().now.grade, Grade::kGood);
+    EXPECT_EQ(servers.Value("redis_sentinel_known_replicas", kName), 0);
+    EXPECT_THAT(servers.outage().cause, HasSubstr(kStranger));
+  }
+}
+
+TEST(Standalone, MasterThatWasNeverConnectedIsUnknownAtAFirstStart) {
+  Servers servers({k2});
+  servers.Run({{k2, CutOffFrom(k1)}});
+  EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k2));
+  EXPECT_THAT(Why(servers), HasSubstr("replica of " + k1));
+  servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  EXPECT_EQ(servers.service().holder(), k1);
+  EXPECT_TRUE(servers.service().failovers().empty());
+}
+
+TEST(Standalone, MasterThatIsMerelyDownIsNoUnknownHost) {
+  Info waiting = CutOffFrom(k1);
+  waiting.link_down = std::chrono::seconds(30);
+  for (bool has_seen_it : {false, true}) {
+    Servers servers({k2});
+    if (has_seen_it) servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+    servers.RestartExporter();
+    servers.Run({{k2, has_seen_it ? CutOffFrom(k1) : waiting}});
+    EXPECT_THAT(Why(servers), HasSubstr(k1 + ": the connection is refused")) << has_seen_it;
+  }
+}
+
+TEST(Standalone, NewMasterThatContinuesTheHistoryIsFollowed) {
+  Servers servers({k1});
+  servers.Run({{k1, MasterInfo()}});
+  Info demoted = Promoted();
+  demoted.role = Role::kReplica;
+  demoted.master = Address(k2);
+  demoted.link_up = true;
+  servers.Run({{k1, demoted}, {k2, Promoted()}});
+  EXPECT_EQ(servers.service().holder(), k2);
+}
+
+TEST(Standalone, ReplicaOfAnUnknownHostLeavesNoMissingMember) {
+  Info copied = ReplicaOf(kStranger);
+  copied.replication_id = "other";
+  Servers servers({k2});
+  servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  servers.Run({{k1, MasterInfo()}, {k2, CutOffFrom(kStranger)}});
+  EXPECT_EQ(servers.Status().now.grade, Grade::kWarn);
+  EXPECT_THAT(Why(servers), HasSubstr(k2 + ": it has become a replica of " + kStranger));
+  servers.Run({{k1, MasterInfo()}, {k2, copied}});
+  servers.Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  EXPECT_THAT(servers.deployment.nodes(), ElementsAre(k1, k2));
+  EXPECT_EQ(servers.Status().now.grade, Grade::kGood);
+}
+
+TEST(Standalone, OddNameOfAnUnknownMasterStaysOutOfTheCause) {
+  for (const std::string& host : {std::string(200, 'x'), std::string("<a>run/this")}) {
+    Servers servers({k1});
+    servers.Run({{k1, MasterInfo()}});
+    Info info = CutOffFrom(kStranger);
+    info.master = HostPort{host, 1};
+    servers.Run({{k1, info}});
+    EXPECT_EQ(Why(servers), k1 + ": it has become a replica of an unknown host.");
+  }
+}
+
 }  // namespace standalone_test
