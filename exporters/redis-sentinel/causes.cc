@@ -130,6 +130,9 @@ constexpr Cause kForeignServer{
     FaultLevel::kDefect,
     kNeedsAttention};
 constexpr Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing, FaultLevel::kDefect};
+constexpr Cause kReplicaUnreached{
+    "replica_unreached", "the exporter cannot reach it, but it keeps acknowledging the master's writes",
+    "Check the path from the exporter to it, and the key address_map.", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
                                "Set a password there, or run CONFIG SET protected-mode no.", kReplicaMissing,
                                FaultLevel::kDefect};

@@ -24,6 +24,8 @@ extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 // A node is degraded while the master is up.
 extern const Cause kRespondsSlowly, kTooManyClients, kForeignServer, kNodeUnresponsive, kProtectedMode, kNotReplicating,
     kWritableReplica, kListedTwice, kStaleEntry, kLostData, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
+// Only the exporter's path to a replica fails.
+extern const Cause kReplicaUnreached;
 // A replica rejects the exporter, and apparently the Sentinels too.
 extern const Cause kOtherPassword;
 // A Sentinel names the right master by an address that other hosts cannot use.

@@ -206,7 +206,8 @@ std::vector<ServicePart> PartsOf(const SetSnapshot& set) {
       part.healthy = Tri(set.headline.up);
       part.switchover = SwitchoverCommand(set);
     } else if (node.last) {
-      part.healthy = Scenario{set, {}}.KeepsReplicating(name) || IsVouchedFor(set, name);
+      part.healthy =
+          Scenario{set, {}}.KeepsReplicating(name) || IsVouchedFor(set, name) || KeepsAcknowledging(set.nodes, name);
     }
   }
   if (const auto master = RememberedMaster(set)) add(*master, *master).role = "master";
@@ -237,7 +238,8 @@ std::vector<std::string> FailedMachinesOf(const SetSnapshot& set) {
   for (auto& name : MemberNodes(set)) {
     const std::optional<NodeLook>& poll = set.nodes.all.at(name).last;
     if (!poll || IsVouchedFor(set, name)) continue;
-    servers.push_back({MachineOfServer(name), !poll->info && IsUnanswered(OutcomeOf(poll->status))});
+    const bool is_silent = !poll->info && IsUnanswered(OutcomeOf(poll->status));
+    servers.push_back({MachineOfServer(name), is_silent && !KeepsAcknowledging(set.nodes, name)});
   }
   for (auto& sentinel : set.expected_sentinels)
     servers.push_back({MachineOfServer(sentinel), !set.responding_sentinels.contains(sentinel)});

@@ -59,6 +59,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
                ? &kOtherPassword
                : cause;
   if (node.last && IsBusy(node.last->status)) return &kBusy;
+  if (KeepsAcknowledging(nodes, name)) return &kReplicaUnreached;
   if (node.last && !node.last->info) return name == nodes.announced ? &kRespondsSlowly : &kNodeUnresponsive;
   const Info* info = nodes.Answer(name);
   if (info == nullptr) return nullptr;
@@ -172,6 +173,20 @@ bool IsVouchedFor(const SetSnapshot& set, const std::string& name) {
   if (node == set.nodes.all.end() || node->second.answered != Instant()) return false;
   return std::ranges::any_of(
       *master->replicas, [&](auto& replica) { return ToText(replica.address) == name && !replica.needs_full_copy; });
+}
+
+bool KeepsAcknowledging(const WatchedNodes& nodes, const std::string& name) {
+  // A replica acknowledges once a second, and the master rounds the age of that to seconds.
+  constexpr long long kMaxAgeSeconds = 4, kRoundingSeconds = 1;
+  const Info* master = nodes.Answer(nodes.announced);
+  const std::optional<Silence>& silence = nodes.all.at(name).silence;
+  if (master == nullptr || !master->replicas || !silence) return false;
+  const double silent_seconds = Seconds(nodes.all.at(nodes.announced).begin - silence->first);
+  return std::ranges::any_of(*master->replicas, [&](const AttachedReplica& replica) {
+    const bool is_recent = replica.lag_seconds && *replica.lag_seconds <= kMaxAgeSeconds &&
+                           static_cast<double>(*replica.lag_seconds + kRoundingSeconds) < silent_seconds;
+    return is_recent && !replica.needs_full_copy && IsSame(nodes.all, ToText(replica.address), name);
+  });
 }
 
 std::vector<std::string> LoopbackAnnouncers(const SetSnapshot& set) {

@@ -45,6 +45,8 @@ bool IsEmptied(const WatchedNodes& nodes, const std::string& name);
 // Whether the exporter has never reached a replica that only the master reports, and reports as connected. A hosting
 // provider's replicas are like that.
 bool IsVouchedFor(const SetSnapshot& set, const std::string& name);
+// Whether a replica has acknowledged data to the master since it stopped responding to the exporter, and still does.
+bool KeepsAcknowledging(const WatchedNodes& nodes, const std::string& name);
 // The Sentinels that announce a loopback address, while the others announce one that every host can use.
 std::vector<std::string> LoopbackAnnouncers(const SetSnapshot& set);
 
