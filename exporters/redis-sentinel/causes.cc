@@ -16,9 +16,16 @@ constexpr char kNeedsAttention[] = "RedisNeedsAttention";
 
 }  // namespace
 
-constexpr Cause kNotRunning{"not_running", "the connection is refused, so Redis is not running", "Start Redis there.",
-                            kNoMaster, FaultLevel::kOutage};
-constexpr Cause kMasterUnresponsive{"silent", "it does not respond", "", kNoMaster, FaultLevel::kOutage};
+constexpr Cause kNotRunning{
+    "not_running", "the connection is refused, so Redis is not running",
+    "Check its data files as the runbook describes before you start it, because its replicas copy whatever it loads.",
+    kNoMaster, FaultLevel::kOutage};
+constexpr Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so Redis is not running",
+                                      "Start Redis there.", kNoMaster, FaultLevel::kOutage};
+constexpr Cause kMasterUnresponsive{"silent", "it does not respond",
+                                    "Its machine may have failed, or only the link to it. Check from its console or "
+                                    "from a client's host, and promote nothing before that.",
+                                    kNoMaster, FaultLevel::kOutage};
 constexpr Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
                            FaultLevel::kOutage};
 constexpr Cause kUnknownMaster{
@@ -30,14 +37,15 @@ constexpr Cause kBusy{"busy", "a script or a module command blocks it",
                       "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster,
                       FaultLevel::kOutage};
 constexpr Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
-                                "Start its host or container, or restore its DNS record.", kNoMaster,
+                                "Check whether its host or container runs, and look up its name.", kNoMaster,
                                 FaultLevel::kOutage};
-constexpr Cause kEmptied{"emptied",
-                         "it has lost at least half of its keys, and another node still has them",
-                         "Do not make it a master. Save the data of the node with the most keys, and promote that one.",
-                         "RedisDatasetReset",
-                         FaultLevel::kOutage,
-                         kNoMaster};
+constexpr Cause kEmptied{
+    "emptied",
+    "it has lost at least half of its keys, and another node still has them",
+    "Do not make it a master, and restart no node. Save the data of the others, as the runbook describes.",
+    "RedisDatasetReset",
+    FaultLevel::kOutage,
+    kNoMaster};
 
 constexpr Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
                                     "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster,
@@ -76,7 +84,7 @@ constexpr Cause kRouteToReplica{"route_to_replica", "it sends clients to a repli
                                 FaultLevel::kOutage};
 constexpr Cause kRouteToOtherMaster{
     "route_to_other_master", "it sends clients to a server other than the master, where their writes are lost",
-    "Remove that server from the proxy or Service.", kWriteRouteDown, FaultLevel::kOutage};
+    "Make the proxy or Service select only the master.", kWriteRouteDown, FaultLevel::kOutage};
 
 constexpr Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's login or command",
                                   "Correct the exporter's user or password for Redis.", kNobodyLooking,
@@ -85,9 +93,10 @@ constexpr Cause kPathBlocked{
     "way_closed",
     "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout", "",
     kNobodyLooking, FaultLevel::kDanger};
-constexpr Cause kNotMonitored{"not_monitored", "none of the responding Sentinels monitors it",
-                              "Run SENTINEL MONITOR on each Sentinel. If it is retired, stop its servers.", kNoMaster,
-                              FaultLevel::kOutage};
+constexpr Cause kNotMonitored{
+    "not_monitored", "none of the responding Sentinels monitors it",
+    "Find out whether it was retired. If not, the runbook says how to add it to the Sentinels again.", kNoMaster,
+    FaultLevel::kOutage};
 
 constexpr Cause kUnclear{"unclear", "the exporter cannot tell from this version's INFO whether it accepts writes", "",
                          kNobodyLooking, FaultLevel::kDanger};
@@ -95,9 +104,9 @@ constexpr Cause kUnclear{"unclear", "the exporter cannot tell from this version'
 constexpr Cause kUnfamiliarErrors{
     "unfamiliar_errors", "it returns an error that the exporter does not know, and has accepted no write since",
     "Try a write. The canary would settle this automatically.", kNobodyLooking, FaultLevel::kDanger};
-constexpr Cause kClusterMode{
-    "cluster_mode", "it is in cluster mode, where INFO does not show whether writes are accepted",
-    "Restart it with cluster-enabled no, or enable the canary.", kNobodyLooking, FaultLevel::kDanger};
+constexpr Cause kClusterMode{"cluster_mode",
+                             "it is in cluster mode, where INFO does not show whether writes are accepted",
+                             "Enable the canary, which settles this.", kNobodyLooking, FaultLevel::kDanger};
 
 constexpr Cause kSecondMaster{"second_master", "it accepts writes, although another node is the master", "",
                               "RedisSplitBrain", FaultLevel::kOutage};
@@ -108,13 +117,14 @@ constexpr Cause kRivalMaster{
 
 constexpr Cause kUnannouncedMaster{
     "works_elsewhere", "it accepts writes, but the Sentinels send clients to an address that does not respond",
-    "Point the Sentinels at it with SENTINEL REMOVE and MONITOR, as the runbook describes.", kNoMaster,
+    "Check the announced master from its console, and compare the nodes' data, as the runbook describes.", kNoMaster,
     FaultLevel::kOutage};
 
-constexpr Cause kLoopbackAnnounced{
-    "loopback_announced", "it sends clients to a loopback address, so those on other hosts fail",
-    "Run SENTINEL REMOVE there, then SENTINEL MONITOR with the master's real address and its other settings.",
-    "RedisSentinelsDisagree", FaultLevel::kDanger};
+constexpr Cause kLoopbackAnnounced{"loopback_announced",
+                                   "it sends clients to a loopback address, so those on other hosts fail",
+                                   "Check that the master is up and that the other Sentinels agree on it. Then repeat "
+                                   "SENTINEL MONITOR there with its real address, as the runbook describes.",
+                                   "RedisSentinelsDisagree", FaultLevel::kDanger};
 constexpr Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
 constexpr Cause kTooManyClients{"no_room",
                                 "it has reached maxclients and refuses new connections",
@@ -134,8 +144,7 @@ constexpr Cause kReplicaUnreached{
     "replica_unreached", "the exporter cannot reach it, but it keeps acknowledging the master's writes",
     "Check the path from the exporter to it, and the key address_map.", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
-                               "Set a password there, or run CONFIG SET protected-mode no.", kReplicaMissing,
-                               FaultLevel::kDefect};
+                               "Set a password there.", kReplicaMissing, FaultLevel::kDefect};
 constexpr Cause kOtherPassword{
     "other_password",
     "it rejects the exporter's login, and the Sentinels consider it down, so its password may differ from the master's",
@@ -160,15 +169,16 @@ constexpr Cause kWritableReplica{"writable_replica",
                                  kReplicaMissing,
                                  FaultLevel::kDefect,
                                  kNeedsAttention};
-constexpr Cause kStaleEntry{
-    "stale_entry", "the Sentinels still list this address, but the replica has moved or was replaced",
-    "Run SENTINEL RESET on one Sentinel after the other.", kReplicaListWrong, FaultLevel::kDefect};
+constexpr Cause kStaleEntry{"stale_entry",
+                            "the Sentinels still list this address, but the replica has moved or was replaced",
+                            "Check that this server is gone for good. The runbook then says how to remove its entry.",
+                            kReplicaListWrong, FaultLevel::kDefect};
 constexpr Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
                           FaultLevel::kDanger};
 constexpr Cause kListedTwice{
     "listed_twice",
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",
-    "Run SENTINEL RESET on one Sentinel after the other.",
+    "Check that all servers are up. The runbook then says how to remove the second entry.",
     kReplicaListWrong,
     FaultLevel::kDefect,
     kNeedsAttention};
@@ -187,27 +197,31 @@ constexpr Cause kAofUnwritable{"aof",
                                kNoMaster};
 constexpr Cause kOutOfMemory{"memory",
                              "it has reached maxmemory and cannot evict any key",
-                             "Raise maxmemory, or delete keys.",
+                             "Raise maxmemory if its host has the memory, and find out what has grown.",
                              "RedisMemoryNearLimit",
                              FaultLevel::kOutage,
                              kNoMaster};
-constexpr Cause kClientsPaused{"paused",       "its clients are paused", "Run CLIENT UNPAUSE there.",
-                               kWritesRefused, FaultLevel::kOutage,      kNoMaster};
+constexpr Cause kClientsPaused{"paused",
+                               "its clients are paused",
+                               "Check whether a switchover or an upgrade has paused them, and let that finish.",
+                               kWritesRefused,
+                               FaultLevel::kOutage,
+                               kNoMaster};
 constexpr Cause kInFailoverCommand{"failover",
                                    "it is waiting for a FAILOVER command to finish",
-                                   "Run FAILOVER ABORT there if it does not end.",
+                                   "Wait. If it does not end, run ROLE on each replica, and follow the runbook.",
                                    kWritesRefused,
                                    FaultLevel::kOutage,
                                    kNoMaster};
 constexpr Cause kShuttingDown{"shutdown",
                               "it is waiting for its replicas before it shuts down",
-                              "Start it again, or promote a replica.",
+                              "Wait. That takes at most shutdown-timeout, by default 10 s.",
                               kWritesRefused,
                               FaultLevel::kOutage,
                               kNoMaster};
 constexpr Cause kTooFewReplicas{"replicas",
                                 "it has fewer replicas than min-replicas-to-write requires",
-                                "Start the missing replicas.",
+                                "Find out why its replicas are not connected. One of them may have been promoted.",
                                 kWritesRefused,
                                 FaultLevel::kOutage,
                                 kNoMaster};
@@ -219,7 +233,7 @@ constexpr Cause kSnapshotFailed{"rdb",
                                 kNoMaster};
 constexpr Cause kClusterDown{"cluster",
                              "it is in cluster mode and rejects commands with CLUSTERDOWN",
-                             "Restart it with cluster-enabled no.",
+                             "Run CLUSTER INFO there, and find out why it is in cluster mode.",
                              kWritesRefused,
                              FaultLevel::kOutage,
                              kNoMaster};
@@ -272,12 +286,12 @@ constexpr Cause kUnsyncedReplica{
     kFailoverNotPossible, FaultLevel::kDanger};
 constexpr Cause kFailoverPaused{
     "pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",
-    "Run SENTINEL FAILOVER on one Sentinel, which is not delayed.", "RedisFailoverAborted", FaultLevel::kDefect};
+    "Read in the Sentinels' logs why the attempt failed.", "RedisFailoverAborted", FaultLevel::kDefect};
 constexpr Cause kCommandsRenamed{
     "commands_renamed",
     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
-    "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel, or promote a replica manually.",
-    kFailoverNotPossible, FaultLevel::kDanger};
+    "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel.", kFailoverNotPossible,
+    FaultLevel::kDanger};
 constexpr Cause kNotPromoted{
     "not_promoted",
     "the last promotion timed out although the replica was healthy, so the Sentinels' user may lack a right", "",
@@ -321,15 +335,18 @@ constexpr Cause kCanaryOftenFails{"canary_often_fails",
 constexpr Cause kRefusedConnections{"refused_connections", "it has repeatedly refused connections in the last minutes",
                                     "", "RedisClientsNearLimit", FaultLevel::kDefect};
 
-constexpr Cause kReplicationLoop{"replication_loop", "its chain of masters is a loop, so no write reaches it",
-                                 "Point it at the master with REPLICAOF.", "RedisReplicationLoop", FaultLevel::kDanger};
+constexpr Cause kReplicationLoop{
+    "replication_loop", "its chain of masters is a loop, so no write reaches it",
+    "Compare its keys with the master's, and follow the runbook. A new master replaces its data.",
+    "RedisReplicationLoop", FaultLevel::kDanger};
 constexpr Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
                                 "RedisPersistenceOff", FaultLevel::kDanger};
 constexpr Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
                                "Read its log, and run BGREWRITEAOF.", "RedisRdbFailing", FaultLevel::kDefect};
 constexpr Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
                              "RedisReplicationLag", FaultLevel::kDefect};
-constexpr Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory", "Raise maxmemory, or delete keys.",
+constexpr Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory",
+                                 "Raise maxmemory if its host has the memory, and find out what has grown.",
                                  "RedisMemoryNearLimit", FaultLevel::kDefect};
 constexpr Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
                                   "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit",
@@ -349,11 +366,12 @@ constexpr Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but
 constexpr Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
                                 "RedisSentinelMissing", FaultLevel::kDefect};
 constexpr Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report on the master",
-                                 "Start it. If it is gone for good, run SENTINEL RESET on the others, one at a time.",
+                                 "Check on its host whether it runs, and start it if it does not.",
                                  "RedisSentinelMissing", FaultLevel::kDefect};
-constexpr Cause kGhostSentinel{"ghost_sentinel", "this Sentinel is gone, but still counts towards the majority",
-                               "Run SENTINEL RESET on one Sentinel after the other.", "RedisGhostSentinel",
-                               FaultLevel::kDefect};
+constexpr Cause kGhostSentinel{
+    "ghost_sentinel", "this Sentinel is gone, but still counts towards the majority",
+    "Check that it is gone for good, and not only cut off. The runbook then says how to remove its entry.",
+    "RedisGhostSentinel", FaultLevel::kDefect};
 constexpr Cause kSentinelInTilt{"sentinel_in_tilt", "this Sentinel is in TILT, and takes no part in failovers", "",
                                 "RedisSentinelTilt", FaultLevel::kDefect};
 constexpr Cause kNoEvents{"no_events", "the exporter receives no events from this Sentinel", "", "RedisEventsUnheard",
@@ -367,7 +385,7 @@ constexpr Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have differe
 constexpr Cause kPromotionRenamed{
     "promotion_renamed",
     "it has renamed SLAVEOF, CONFIG or CLIENT, and the Sentinels have not been seen to promote such a node",
-    "Remove rename-command. Or add sentinel rename-command, and prove it with a switchover.",
+    "Remove rename-command. Or add sentinel rename-command, and prove it with sentinelctl drill.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};
@@ -380,7 +398,7 @@ constexpr Cause kSentinelsLackRight{"sentinels_lack_right",
 constexpr Cause kSentinelWouldAbort{
     "sentinel_would_abort",
     "this Sentinel may abort a failover: its failover-timeout is below 2 s, or it simulates a failure",
-    "Raise failover-timeout, or restart it.",
+    "Run sentinelctl whatif for the master, which names the remedy.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};

@@ -6,9 +6,14 @@
 
 // The catalogue of causes and incidents. The verdict selects entries, and the status page, the log, ha_cause_info and
 // the alerts use their texts.
+//
+// Any cause can show for a moment in an ordinary failover or restart. So its advice is harmless or names a check, and
+// the steps that can lose data or create a second master are in the runbooks, after their checks.
 
 // The announced master is down. See also kWriteRefusals.
 extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kUnknownMaster, kBusy, kNameUnresolved, kEmptied;
+// The same as kNotRunning, if no replica could copy what the master loads or have replaced it.
+extern const Cause kOnlyServerNotRunning;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
 extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails;
 // The Sentinels can neither tell clients where the master is, nor replace it.

@@ -67,7 +67,8 @@ void FailWithoutFailover(const Scenario& scenario, std::string_view name, const 
   const std::string evidence = std::string(verdict) + ": " + reason + ". ";
   if (replicas.empty())
     return list.Failed(name, evidence + "No replica is known to be connected.", scenario.ViewsPolled());
-  list.Failed(name, evidence + "Promote " + *replicas.begin() + " manually.", scenario.ViewsPolled(), After::kByHand);
+  list.Failed(name, evidence + "An operator would have to promote a replica, such as " + *replicas.begin() + ".",
+              scenario.ViewsPolled(), After::kByHand);
   list.ExpectLoss(LossOf(scenario, *replicas.begin()));
 }
 
@@ -135,7 +136,7 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
   for (auto* view : scenario.RemainingViews()) {
     if (view->simulates_failure)
       list.Unknown("sentinel_quorum", "Sentinel " + view->sentinel + " is set to crash if it leads a failover.",
-                   "Restart it, which ends SENTINEL SIMULATE-FAILURE.");
+                   "Check that all other Sentinels are up. Then restart it, which ends SENTINEL SIMULATE-FAILURE.");
     if (view->reported.master.failover_timeout < kShortestFailoverTimeout)
       list.Unknown("sentinel_quorum",
                    "Sentinel " + view->sentinel + " may abort a failover, because its failover-timeout is below 2 s.",
@@ -194,7 +195,7 @@ bool CheckRivals(const Scenario& scenario, const MasterView& view, const Monitor
     const bool priority_changed = info->replica_priority.value_or(replica.priority) != replica.priority;
     if (IsForeign(nodes.all, name) && eligibility == Eligibility::kEligible && replica.priority <= chosen.priority)
       return unknown("The Sentinels may promote " + name + ", which holds different data.",
-                     "Remove it from their lists with SENTINEL RESET.");
+                     "Remove it from their lists, as the runbook RedisReplicaListWrong describes.");
     if (priority_changed || (recovering && replica.priority != 0 && replica.priority < chosen.priority))
       return unknown("The Sentinels have no current information about " + name + ".",
                      "Wait 10 s. If that does not help, check their connection to it.");
@@ -309,7 +310,7 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
   };
   if (master.has_config_file == false && HadFailover(scenario)) {
     list.Unknown(kQuickReboot, name + " has no configuration file, so it may restart as a replica of its own replica.",
-                 "Start it with a configuration file that it can rewrite, or fail over first with SENTINEL FAILOVER.");
+                 "Start it with a configuration file that it can rewrite, or switch over first.");
     return {};
   }
   if (promised == "none") return met("The data is declared to be a cache, so the master may restart empty.", 0);
@@ -330,7 +331,7 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
     list.Failed(kQuickReboot,
                 name +
                     " has no persistence. If it restarts before the failover, the replicas copy its empty data set. "
-                    "Fail over first, or set persistence: none for a cache.",
+                    "Switch over first, or set persistence: none for a cache.",
                 scenario.Polled(name), After::kByHand);
   } else if (!settings.saves_snapshots && promised != "rdb" && promised != "any") {
     list.Unknown(kQuickReboot, name + " has no append-only file, so a restart may empty it and its replicas.",

@@ -83,6 +83,9 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
     card.lead = "New clients have failed " + ForSince(since, set.nodes.now) + ". Connected ones may still be served.";
   else if (!set.last_failure.empty())
     card.lead = "Most requests have failed " + ForSince(since, set.nodes.now) + ", with short successes in between.";
+  else if (set.views.empty() && WhyDown(set.nodes) == &kMasterUnresponsive)
+    card.lead = "The exporter has not reached the master " + ForSince(since, set.nodes.now) +
+                ". Clients on the other side of a broken link may still be served.";
   for (auto& found : causes) card.rows.emplace_back("Why", InWords(set, found) + ".");
   AddClientError(set, causes, card);
   auto master = set.nodes.all.find(set.nodes.announced);
@@ -96,7 +99,10 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
     card.runbook = causes.at(0).cause->runbook;
   AddMasterError(set.nodes, card);
   if (obstacle != nullptr) {
-    card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
+    if (obstacle == &kNoSentinel)
+      card.rows.emplace_back("Sentinels", "No Sentinel responds, so the exporter would not see a failover.");
+    else
+      card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
     if (card.runbook == "RedisNoMaster") card.runbook = obstacle->runbook;
   }
   // The Sentinels do not replace a master that responds but refuses writes.
@@ -165,7 +171,7 @@ ReportCard TwoMastersCard(const SetSnapshot& set) {
   if (!set.rival_masters.empty()) return RivalMastersCard(set);
   const char* advice =
       set.options.standalone()
-          ? "Make one of them a replica, as the runbook describes."
+          ? "Unless a switchover is running, find out which one the clients use, and follow the runbook."
           : "Wait 20 s for the Sentinels to demote the former master. If they do not, follow the runbook.";
   return {Grade::kDown,
           "Redis " + set.nodes.master_name + " has two masters",

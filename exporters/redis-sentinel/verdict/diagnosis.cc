@@ -107,6 +107,13 @@ std::optional<std::string> UnannouncedMaster(const WatchedNodes& nodes) {
   return only;
 }
 
+// A master that has never been seen up may have replicas that only it could have reported.
+bool IsOnlyServer(const SetSnapshot& set) {
+  const WatchedNode* master = PolledMaster(set.nodes);
+  return master != nullptr && set.service.last_holder() == set.nodes.announced && set.nodes.all.size() == 1 &&
+         set.options.expected_replicas == 0 && master->lineage.partners.empty();
+}
+
 }  // namespace
 
 const Cause* WhyDown(const WatchedNodes& nodes) {
@@ -245,6 +252,7 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     const bool is_blind = cause == &kNewClientUnchecked && node == set.nodes.announced;
     if (up.IsYes() && !is_blind) cause = &WhileUp(*cause);
     if (up.IsUnknown()) cause = &WhileUnknown(*cause);
+    if (cause == &kNotRunning && IsOnlyServer(set)) cause = &kOnlyServerNotRunning;
     auto is_same = [&](const Found& found) { return found.cause == cause && found.who == node; };
     if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node});
   };

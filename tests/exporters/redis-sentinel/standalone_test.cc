@@ -6,6 +6,7 @@
 
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
 #include "tests/exporters/redis-sentinel/deployed.h"
+#include "tests/support/report.h"
 
 namespace standalone_test {
 
@@ -345,6 +346,19 @@ TEST(Standalone, OddNameOfAnUnknownMasterStaysOutOfTheCause) {
     servers.Run({{k1, info}});
     EXPECT_EQ(Why(servers), k1 + ": it has become a replica of an unknown host.");
   }
+}
+
+TEST(Standalone, OnlyAServerWithoutReplicasIsStartedWithoutACheck) {
+  auto advises_start = [](const std::map<std::string, Info>& before) {
+    Servers servers({k1});
+    servers.Run(before);
+    servers.RestartExporter();
+    servers.Run({});
+    return RowOf(servers.Status().now, "Do now") == "Start Redis there.";
+  };
+  EXPECT_TRUE(advises_start({{k1, MasterInfo()}}));
+  EXPECT_FALSE(advises_start({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}}));
+  EXPECT_FALSE(advises_start({}));
 }
 
 }  // namespace standalone_test

@@ -257,4 +257,19 @@ TEST(RedisReport, ReplicaThatNeedsAFullCopyCannotTakeOver) {
     }
 }
 
+TEST(RedisReport, SilentSiteMayOnlyBeBehindABrokenLink) {
+  Replay replay;
+  for (double at = 0; at < 8; ++at) {
+    replay.Step(AllSentinels(at, k1));
+    replay.Step(Healthy(at + 0.1));
+  }
+  for (double at = 8; at < 40; ++at) {
+    for (auto& sentinel : {kS1, kS2, kS3}) replay.Step(SentinelFailed(at, at + 0.5, sentinel));
+    for (auto& node : kNodes) replay.Step(NodeFailed(at, at + 0.5, node, absl::DeadlineExceededError("timeout")));
+  }
+  const ReportCard card = replay.Status().now;
+  EXPECT_THAT(card.lead, HasSubstr("broken link"));
+  EXPECT_THAT(RowOf(card, "Do now"), HasSubstr("Check from its console"));
+}
+
 }  // namespace status_page_test
