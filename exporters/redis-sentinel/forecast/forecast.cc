@@ -12,16 +12,21 @@
 #include "exporters/redis-sentinel/causes.h"
 #include "exporters/redis-sentinel/forecast/failure_scenario.h"
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
+#include "exporters/redis-sentinel/verdict/eligibility.h"
 
 namespace {
+
+bool IsFailingOver(const SetSnapshot& set) {
+  return std::ranges::any_of(set.views, [](auto* view) {
+    return view->reported.master.flags.o_down || view->reported.master.flags.failover_in_progress;
+  });
+}
 
 // Returns false if the service is not in a state from which anything can be predicted.
 bool CheckCurrentState(const Scenario& scenario, Checklist& list) {
   const SetSnapshot& set = scenario.set;
   const std::string& name = set.nodes.master_name;
-  const bool failing_over = std::ranges::any_of(set.views, [](auto* view) {
-    return view->reported.master.flags.o_down || view->reported.master.flags.failover_in_progress;
-  });
+  const bool failing_over = IsFailingOver(set);
   if (!set.headline.up || set.nodes.announced.empty()) {
     list.Unknown("service_up", "It is unknown whether " + name + " is up.", "See the reason on the status page.");
   } else if (!*set.headline.up) {
@@ -173,10 +178,33 @@ void CheckScenario(const Scenario& scenario, Checklist& list) {
   list.ExpectNoFailover("No impact: " + master + " remains the master.");
 }
 
-// Empty if no switchover is possible, or if a name would need quoting in a shell.
+// A switchover loses nothing only if the replica that the Sentinels choose is one of those that the master waits for.
+bool IsReadyForSwitchover(const SetSnapshot& set, const Info& master) {
+  // For this long after a change of master, a Sentinel may know outdated roles, and then reverts a promotion.
+  constexpr double kSettleSeconds = 30;
+  constexpr long long kMaxLagSeconds = 4;
+  const auto& changes = set.service.failovers();
+  if (!changes.empty() && set.nodes.now.unix_seconds - LastOf(changes).unix_seconds < kSettleSeconds) return false;
+  const bool has_one_master = set.headline.up == true && !set.headline.split_brain && set.announced_masters.size() == 1;
+  if (!has_one_master || IsFailingOver(set) || !set.quorum || !set.quorum->failover_possible.IsYes()) return false;
+  auto lags = [&](auto& replica) { return replica.needs_full_copy || replica.lag_seconds > kMaxLagSeconds; };
+  if (!master.replicas || std::ranges::any_of(*master.replicas, lags)) return false;
+  return std::ranges::all_of(set.views, [&](auto* view) {
+    return std::ranges::all_of(view->reported.replicas, [&](const MonitoredReplica& listed) {
+      auto is_listed = [&](auto& attached) {
+        return IsSame(set.nodes.all, ToText(attached.address), ToText(listed.address));
+      };
+      return EligibilityOf(listed, view->reported.master) != Eligibility::kEligible ||
+             std::ranges::any_of(*master.replicas, is_listed);
+    });
+  });
+}
+
+// Empty if no switchover is safe now, or if a name would need quoting in a shell.
 std::string SwitchoverCommand(const SetSnapshot& set) {
   const Info* info = set.nodes.Answer(set.nodes.announced);
   if (set.views.empty() || info == nullptr || info->connected_replicas.value_or(0) == 0) return "";
+  if (!IsReadyForSwitchover(set, *info)) return "";
   const auto master = ParseHostPort(set.nodes.announced);
   const auto sentinel = ParseHostPort(set.views.at(0)->sentinel);
   const std::string& name = set.views.at(0)->reported.master.name;
@@ -185,8 +213,10 @@ std::string SwitchoverCommand(const SetSnapshot& set) {
   };
   if (!master.ok() || !sentinel.ok() || !std::ranges::all_of(name + master->host + sentinel->host, is_plain)) return "";
   // The first command stops the master's writes as soon as a replica leaves it. They would otherwise be lost.
+  // Without -e, redis-cli succeeds after an error reply such as NOAUTH.
   return absl::StrFormat(
-      "redis-cli -h %s -p %d CONFIG SET min-replicas-to-write %d && redis-cli -h %s -p %d SENTINEL FAILOVER %s  # Then "
+      "redis-cli -e -h %s -p %d CONFIG SET min-replicas-to-write %d && redis-cli -h %s -p %d SENTINEL FAILOVER %s  # "
+      "Then "
       "restore min-replicas-to-write.",
       master->host, master->port, *info->connected_replicas, sentinel->host, sentinel->port, name);
 }

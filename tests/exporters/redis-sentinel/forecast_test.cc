@@ -395,6 +395,28 @@ TEST(RedisForecast, SaysWhatItAssumesAndHowToSwitchOver) {
                                                       "10.88.0.11 -p 26379 SENTINEL FAILOVER mymaster "));
 }
 
+TEST(RedisForecast, GivesNoSwitchoverThatWouldLoseOrBlockWrites) {
+  const std::map<std::string, std::function<void(Hosts&)>> faults = {
+      {"a full copy", [](Hosts& hosts) { hosts.info[k1].replicas->at(1).needs_full_copy = true; }},
+      {"a frozen replica", [](Hosts& hosts) { hosts.info[k1].replicas->at(1).lag_seconds = 20; }},
+      {"a detached candidate", [](Hosts& hosts) { hosts.Attach({k2}); }},
+      {"a second master", [](Hosts& hosts) { hosts.info[k3] = MasterInfo(); }},
+      {"TILT",
+       [](Hosts& hosts) {
+         hosts.in_tilt = {kS1, kS2};
+       }},
+      {"a failover",
+       [](Hosts& hosts) { hosts.adjust = [](MasterView& view) { view.master.flags.failover_in_progress = true; }; }}};
+  Hosts healthy;
+  healthy.info[k1].connected_replicas = 2;
+  EXPECT_THAT(healthy.Without(k1).switchover, testing::StartsWith("redis-cli -e "));
+  for (auto& [fault, cause] : faults) {
+    Hosts hosts = healthy;
+    cause(hosts);
+    EXPECT_EQ(hosts.Without(k1).switchover, "") << fault;
+  }
+}
+
 TEST(RedisForecast, MinReplicasMustBeSatisfiedAfterwards) {
   Hosts hosts;
   hosts.RequireReplicas(2);
