@@ -94,14 +94,17 @@ std::optional<std::string> ListedTwice(const SentinelViews& views) {
   return {};
 }
 
+bool WasJustPromoted(const WatchedNode& node, Instant now) {
+  return !node.master_since || now - *node.master_since < kAnnouncedWithin;
+}
+
 // The only writable master, if clients are sent to an address that does not respond.
 std::optional<std::string> UnannouncedMaster(const WatchedNodes& nodes) {
   if (nodes.Answer(nodes.announced) != nullptr) return {};
   std::optional<std::string> only;
   for (auto& [name, node] : nodes.all) {
     if (node.result != Result::kOk || nodes.Answer(name) == nullptr || IsForeign(nodes.all, name)) continue;
-    const bool just_promoted = !node.master_since || nodes.now.at - *node.master_since < kAnnouncedWithin;
-    if (just_promoted || (only && !IsSame(nodes.all, name, *only))) return {};
+    if (WasJustPromoted(node, nodes.now.at) || (only && !IsSame(nodes.all, name, *only))) return {};
     only = name;
   }
   return only;
@@ -267,7 +270,9 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
   if (!up.IsNo() && set.removed) add(&kNotMonitored, set.nodes.announced);
   if (up.IsUnknown() && !set.removed) add(WhyUnknown(set), set.nodes.announced);
   if ((up.IsNo() || set.headline.split_brain) && !unannounced)
-    for (auto& other : OtherMasters(set.nodes)) add(&kSecondMaster, other);
+    for (auto& other : OtherMasters(set.nodes))
+      if (set.headline.split_brain || !WasJustPromoted(set.nodes.all.at(other), set.nodes.now.at))
+        add(&kSecondMaster, other);
   for (auto& rival : set.rival_masters) add(&kRivalMaster, rival);
   for (auto& sentinel : LoopbackAnnouncers(set)) add(&kLoopbackAnnounced, sentinel);
   if (up.IsYes())

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/exporters/redis-sentinel/deployed.h"
+#include "tests/exporters/redis-sentinel/course.h"
 #include "tests/support/report.h"
 
 namespace status_page_test {
@@ -270,6 +270,16 @@ TEST(RedisReport, SilentSiteMayOnlyBeBehindABrokenLink) {
   const ReportCard card = replay.Status().now;
   EXPECT_THAT(card.lead, HasSubstr("broken link"));
   EXPECT_THAT(RowOf(card, "Do now"), HasSubstr("Check from its console"));
+}
+
+TEST(RedisReport, ReplicaThatAwaitsItsAnnouncementIsNoSecondMaster) {
+  Course course;
+  course.Disconnected(5);
+  course.Fails(5, 9);
+  course.Step(NodeEvidence(9, 9.01, k2, MasterInfo(1000, "b")));
+  const Report report = course.Status();
+  EXPECT_EQ(report.now.grade, Grade::kDown);
+  for (auto& [name, text] : report.now.rows) EXPECT_THAT(text, testing::Not(HasSubstr(k2)));
 }
 
 }  // namespace status_page_test
