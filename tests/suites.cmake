@@ -145,6 +145,7 @@ foreach(incident down lost)
     COMMAND ${tests}/two-sites/run ${incident})
 endforeach()
 checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
+checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/two-sites COMMAND ${tests}/two-sites/ended-pages)
 checks(compose_example programs COMMAND ${tests}/reference-design/example_test ${PROJECT_BINARY_DIR})
 
 add_executable(core_bench bench/core_bench.cc)
