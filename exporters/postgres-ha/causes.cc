@@ -62,13 +62,19 @@ const Cause kBesideLeader{"beside_leader", "accepts writes, although Patroni rep
                           "PostgresSplitBrain", FaultLevel::kOutage};
 
 const Cause kEtcdSilent{"etcd_silent", "etcd does not respond, and Patroni cannot keep a leader without it",
-                        "Start etcd, or repair the network path to it. Patroni then elects a leader automatically.",
-                        "PostgresDcsWithoutQuorum", FaultLevel::kDanger};
+                        "Start etcd, or repair the network path to it.", "PostgresDcsWithoutQuorum",
+                        FaultLevel::kDanger};
 const Cause kEtcdWithoutMajority{"etcd_without_majority",
                                  "etcd has lost its majority, and Patroni cannot keep a leader without it",
-                                 "Start the etcd members that do not respond, or repair the network between them. "
-                                 "Patroni then elects a leader automatically.",
+                                 "Start the etcd members that do not respond, or repair the network between them.",
                                  "PostgresDcsWithoutQuorum", FaultLevel::kDanger};
+constexpr char kCheckOtherSite[] =
+    "First check, on its console or through its provider, whether the other site has been promoted. If so, keep this "
+    "site's Patroni stopped until it has been made a standby (procedures/site-lost.md).";
+const Cause kEtcdSilentUnverified{"etcd_silent", kEtcdSilent.is, kCheckOtherSite, "PostgresDcsWithoutQuorum",
+                                  FaultLevel::kDanger};
+const Cause kEtcdWithoutMajorityUnverified{"etcd_without_majority", kEtcdWithoutMajority.is, kCheckOtherSite,
+                                           "PostgresDcsWithoutQuorum", FaultLevel::kDanger};
 const Cause kEtcdStuck{
     "etcd_stuck",
     "etcd responds but accepts no writes, so Patroni cannot promote a member",
@@ -90,6 +96,25 @@ const Cause kDemoted{"demoted", "stepped down as the leader while Patroni's stor
                      FaultLevel::kNote};
 const Cause kAboutToTakeOver{"about_to_take_over", "Patroni can promote it", "Wait for the automatic failover.", "",
                              FaultLevel::kOutage,  "PostgresNoLeader"};
+const Cause kBeingPromoted{"about_to_take_over",
+                           "Patroni is promoting it",
+                           "Wait, and leave the other members as they are. If it takes long, read that member's log: "
+                           "replay or a pre_promote script may delay it.",
+                           "",
+                           FaultLevel::kOutage,
+                           "PostgresNoLeader"};
+const Cause kWritesResume{
+    "about_to_take_over", "accepts writes, but not yet for long enough to end the outage", "", "", FaultLevel::kOutage,
+    "PostgresNoLeader"};
+const Cause kHoldsLock{"successor_unknown",
+                       "still holds the leader lock, so it may be running or restarting",
+                       "Check that member on its console, and leave the others as they are while it holds the lock.",
+                       "",
+                       FaultLevel::kOutage,
+                       "PostgresNoLeader"};
+const Cause kMayRecover{"successor_unknown",   "a member may still become the leader without an operator",
+                        "Follow the runbook.", "",
+                        FaultLevel::kOutage,   "PostgresNoLeader"};
 const Cause kAloneAfterwards{
     "alone_afterwards",
     "once it is promoted, commits will wait for a synchronous standby, and none is left (synchronous_mode_strict)",
@@ -105,7 +130,8 @@ const Cause kNotTakenOver{"not_taken_over",
                           "PostgresNoLeader"};
 const Cause kManualOnly{"only_by_hand",
                         "there is no automatic failover; this member can be promoted manually",
-                        "If the leader's site is lost, promote that member as described in the runbook.",
+                        "Make sure, on its console or through its provider, that the old leader is off and stays off. "
+                        "Only then promote that member, as the runbook describes.",
                         "",
                         FaultLevel::kOutage,
                         "PostgresPromoteByHand"};
@@ -115,13 +141,25 @@ const Cause kNoEligibleMember{"nobody_takes_over",   "no member is known to be e
 const Cause kSuccessorUnknown{"successor_unknown",   "it is unknown whether there is an automatic failover",
                               "Follow the runbook.", "",
                               FaultLevel::kOutage,   "PostgresNoLeader"};
-const Cause kNoPromotionQuorum{
-    "no_promotion_quorum", "too few quorum standbys are reachable to prove that a candidate has every commit",
-    "Start the missing standbys, or promote one manually and accept that commits may be lost.", "PostgresNoLeader",
-    FaultLevel::kOutage};
-const Cause kSiteSilent{
-    "site_silent",     "neither a member nor etcd responds on the leader's site", "", "", FaultLevel::kOutage,
-    "PostgresNoLeader"};
+const Cause kNoPromotionQuorum{"no_promotion_quorum",
+                               "too few quorum standbys are reachable to prove that a candidate has every commit",
+                               "Start the missing standbys.", "PostgresNoLeader", FaultLevel::kOutage};
+const Cause kSiteSilent{"site_silent",
+                        "nothing responds on the leader's site, so either the site or the link to it is down",
+                        "First check that site by another path than this link: its public address, its console or its "
+                        "provider. If only the link is down, the leader still accepts writes. Before any manual "
+                        "promotion, the old leader must be off and stay off.",
+                        "",
+                        FaultLevel::kOutage,
+                        "PostgresNoLeader"};
+const Cause kFormerLeadersSite{
+    "former_leader_site",
+    "another site has the leader, and this one is not known to have been made a standby",
+    "Keep the former leader's Patroni and PostgreSQL stopped, also after a reboot, until its site has been made a "
+    "standby (procedures/site-lost.md). Otherwise there will be two leaders.",
+    "PostgresStandbyMissing",
+    FaultLevel::kDanger,
+    "PostgresSiteWithoutStandby"};
 const Cause kEtcdNotWatched{
     "etcd_not_watched",
     "the state of Patroni's store (etcd, Consul, ZooKeeper or Kubernetes) is unknown, because no etcd is configured in "

@@ -27,6 +27,12 @@ extern const Cause kTwoLeaders, kBesideLeader;
 extern const Cause kEtcdSilent, kEtcdWithoutMajority, kEtcdStuck, kEtcdMemberSilent, kEtcdMemberUnhealthy, kPaused;
 extern const Cause kNoLeader, kAboutToTakeOver, kNotTakenOver, kManualOnly, kNoEligibleMember, kSuccessorUnknown,
     kEtcdNotWatched, kNoPromotionQuorum, kSiteSilent, kAloneAfterwards;
+// The steps of a failover or restart in which no member is a candidate, although a leader may well come.
+extern const Cause kBeingPromoted, kWritesResume, kHoldsLock, kMayRecover;
+// The variants of kEtcdSilent and kEtcdWithoutMajority while another site may have a leader.
+extern const Cause kEtcdSilentUnverified, kEtcdWithoutMajorityUnverified;
+// A site that would become a second leader if it were started.
+extern const Cause kFormerLeadersSite;
 // The leader was stopped on request, as in routine work. The alerts then wait for the recovery time objective.
 extern const Cause kShutDown;
 // It was shut down without a request. Once writes work again, this explains the failover.

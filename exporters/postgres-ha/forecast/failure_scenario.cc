@@ -8,6 +8,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
@@ -250,10 +251,18 @@ void CheckRoute(const Scenario& s, const SiteOptions& site, const RouteOptions& 
           : "Check that the remaining proxies respond, and that their write proxy (rw_proxy) has that member enabled.");
 }
 
+// If the exporter has not seen which member of that site led, it may be any.
+bool IsStoppedFormerLeader(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
+  if (member.responds || !IsFormerLeadersSite(cluster, cluster.site(member.id.site))) return false;
+  return member.writes.last_writable || std::ranges::none_of(cluster.members, [&](auto& other) {
+           return other.id.site == member.id.site && other.writes.last_writable;
+         });
+}
+
 ServicePart PartOfMember(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
   ServicePart part{member.label, MachineOf(member.address.host), member.id.site};
   const bool leads = member.id == cluster.last_leader;
-  part.role = leads ? "leader" : "standby";
+  part.role = leads ? "leader" : IsStoppedFormerLeader(cluster, member) ? "former leader" : "standby";
   if (member.responds)
     part.healthy = member.refusal == nullptr && !member.lags;
   else if (member.Fresh(cluster.now.at) && member.poll.conclusive)

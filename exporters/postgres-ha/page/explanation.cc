@@ -20,8 +20,14 @@ std::string QueueText(const LockQueue& queue) {
   return text;
 }
 
+// The exporter knows only what the leader wrote while it responded.
+std::string LossOfManualPromotion(const ExpectedLoss& loss, const Now& now) {
+  if (loss.at_most_seconds) return InWords(loss, now) + ", but only if the leader has stopped";
+  return InWords(loss, now) + (loss.complete_until ? "; later writes would be lost if the leader has not stopped" : "");
+}
+
 std::string DetailText(const Diagnosis& found, const Now& now) {
-  if (auto* loss = std::get_if<ExpectedLoss>(&found.detail)) return InWords(*loss, now);
+  if (auto* loss = std::get_if<ExpectedLoss>(&found.detail)) return LossOfManualPromotion(*loss, now);
   if (auto* since = std::get_if<Diagnosis::Since>(&found.detail)) return "since " + ClockText(since->unix_seconds, now);
   if (auto* lag = std::get_if<Diagnosis::Lag>(&found.detail)) return RoundedInWords(lag->seconds);
   if (auto* queue = std::get_if<StandingQueue>(&found.detail)) return QueueText(*queue);

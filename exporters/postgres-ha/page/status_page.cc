@@ -9,6 +9,7 @@
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/clients.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
@@ -162,6 +163,8 @@ ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Explanatio
   const std::string lead =
       "No member has accepted writes " + ForSince(cluster.state.down_unix_seconds, cluster.now) + ".";
   ReportCard card = CardWithCauses(cluster, causes, false, lead, "PostgresNoLeader");
+  if (std::ranges::any_of(causes, [](auto& found) { return found.cause.name == cause::kManualOnly.name; }))
+    card.runbook = cause::kManualOnly.alert;
   auto reads = cluster.routes.services.find(RouteKind::kReadOnly);
   if (reads != cluster.routes.services.end() && reads->second.Summary(cluster.now).up == true)
     card.rows.emplace_back("Still available", "Reads, through the read port.");
@@ -236,9 +239,13 @@ SurvivalCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<F
 
 // While no leader is known to work, the card says which member could be promoted now.
 SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
+  const bool is_down = cluster.state.up == false;
+  if (auto* promoted = is_down ? MemberBeingPromoted(cluster) : nullptr)
+    return CardTitled(Survival::kUnknown, promoted->label + " is being promoted");
   const Candidates candidates = CandidatesOf(cluster);
   const MemberSnapshot* best = candidates.first;
-  if (best == nullptr && candidates.unknown) return CardFor(Survival::kUnknown);
+  const bool is_undecided = is_down ? !cluster.needs_operator : candidates.unknown;
+  if (best == nullptr && is_undecided) return CardFor(Survival::kUnknown);
   if (best == nullptr)
     return CardTitled(Survival::kNo, "No member can be promoted", candidates.rows, NoCandidateRunbook(cluster));
   if (IsPromotionOverdue(cluster))
@@ -264,7 +271,8 @@ SurvivalCard NextCard(const ClusterSnapshot& cluster, const std::vector<Forecast
   if (cluster.state.split_brain) return {};  // A forecast would only distract from the split brain.
   const bool leader_works = cluster.state.up == true && cluster.leader() != nullptr;
   SurvivalCard card = leader_works ? NextCardWhileUp(cluster, forecasts) : NextCardWithoutLeader(cluster);
-  if (auto* remote = BestOnOtherSite(cluster))
+  // Without a leader this would read as an instruction, which only the diagnosis may give.
+  if (auto* remote = leader_works ? BestOnOtherSite(cluster) : nullptr)
     card.rows.emplace_back("If site " + cluster.leading_site_name + " fails",
                            "An operator must promote " + remote->label + " on site " + remote->id.site + ". " +
                                LossSentence(cluster, *remote));

@@ -4,6 +4,7 @@
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
@@ -70,6 +71,8 @@ Causes OfWritePort(const ClusterSnapshot& cluster) {
     if (fails && (port == nullptr || session.site == cluster.leading_site_name)) port = &session;
   }
   if (port == nullptr) return {};
+  // Starting what is missing there may start the former leader, too.
+  if (IsFormerLeadersSite(cluster, cluster.site(port->site))) return {};
   for (auto& session : cluster.routes.sessions)
     if (session.kind == port->kind && session.site == port->site && session.pooler_error)
       return {{&cause::kPoolerLacksServer, "write port", *session.pooler_error}};
@@ -192,7 +195,8 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
 }  // namespace
 
 Causes OfServers(const ClusterSnapshot& cluster) {
-  Causes causes = OfUnmonitoredSites(cluster);
+  Causes causes = OfFormerLeadersSites(cluster);
+  Append(causes, OfUnmonitoredSites(cluster));
   for (auto& m : cluster.members)
     if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});
   Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
@@ -39,32 +40,51 @@ const MemberSnapshot* FirstWithPromotion(const ClusterSnapshot& cluster, Tri pro
   return found == cluster.members.end() ? nullptr : &*found;
 }
 
+Causes OfCommitsAfterPromotion(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const bool would_hang =
+      cluster.leading_site().SharesClusterWith(m.id.site) && OutlookForCommits(cluster, m).continues.IsNo();
+  return would_hang ? Causes{{&cause::kAloneAfterwards, m.label}} : Causes();
+}
+
+// Names the member to promote manually, or else why each member is not eligible.
+Causes OfRuledOutFailover(const ClusterSnapshot& cluster) {
+  if (!HasPromotionQuorum(cluster) && !cluster.leading_site().paused())
+    if (auto* best = BestForManualPromotion(cluster, [](auto&) { return true; }))
+      return {{&cause::kNoPromotionQuorum}, {&cause::kManualOnly, best->label, LossIfPromoted(cluster, *best)}};
+  if (auto* remote = BestOnOtherSite(cluster))
+    return {{&cause::kManualOnly, remote->label, LossIfPromoted(cluster, *remote)}};
+  Causes causes = {{&cause::kNoEligibleMember}};
+  for (auto& m : cluster.members) {
+    const Cause* why_not = m.prospect && m.responds ? m.prospect->why_not : nullptr;
+    if (why_not != nullptr && why_not != &cause::kPaused) causes.push_back({why_not, m.label});
+  }
+  return causes;
+}
+
 // States which member will be promoted, or could be promoted manually.
 Causes OfPendingFailover(const ClusterSnapshot& cluster) {
+  if (auto* promoted = MemberBeingPromoted(cluster)) {
+    Causes causes = OfCommitsAfterPromotion(cluster, *promoted);
+    causes.push_back({&cause::kBeingPromoted, promoted->label});
+    return causes;
+  }
   const SiteSnapshot& site = cluster.leading_site();
   const bool overdue = IsPromotionOverdue(cluster);
   const bool store_unmonitored = site.store.all.empty() && !site.patroni.empty();
   Causes causes;
   if (overdue && store_unmonitored && AnyRespondsOnLeadingSite(cluster)) causes.push_back({&cause::kEtcdNotWatched});
   if (auto* candidate = FirstWithPromotion(cluster, true)) {
-    if (OutlookForCommits(cluster, *candidate).continues.IsNo())
-      causes.push_back({&cause::kAloneAfterwards, candidate->label});
+    Append(causes, OfCommitsAfterPromotion(cluster, *candidate));
     const bool by_patroni = candidate->patroni.entry.has_value();
     const Cause* pending = by_patroni ? &cause::kAboutToTakeOver : &cause::kManagerCanPromote;
     const Cause* late = by_patroni ? &cause::kNotTakenOver : &cause::kManagerOverdue;
     causes.push_back({overdue ? late : pending, candidate->label});
-  }
-  if (!HasPromotionQuorum(cluster) && !site.paused())
-    if (auto* best = BestForManualPromotion(cluster, [](auto&) { return true; }))
-      return {{&cause::kNoPromotionQuorum}, {&cause::kManualOnly, best->label, LossIfPromoted(cluster, *best)}};
-  if (!causes.empty()) return causes;
-  if (FirstWithPromotion(cluster, Tri())) return {{&cause::kSuccessorUnknown}};
-  if (auto* remote = BestOnOtherSite(cluster))
-    return {{&cause::kManualOnly, remote->label, LossIfPromoted(cluster, *remote)}};
-  causes = {{&cause::kNoEligibleMember}};
-  for (auto& m : cluster.members) {
-    const Cause* why_not = m.prospect && m.responds ? m.prospect->why_not : nullptr;
-    if (why_not != nullptr && why_not != &cause::kPaused) causes.push_back({why_not, m.label});
+  } else if (cluster.needs_operator) {
+    Append(causes, OfRuledOutFailover(cluster));
+  } else if (auto* holder = LockHolder(cluster)) {
+    causes.push_back({&cause::kHoldsLock, holder->label});
+  } else if (causes.empty() && !site.paused()) {
+    causes.push_back({FirstWithPromotion(cluster, Tri()) ? &cause::kSuccessorUnknown : &cause::kMayRecover});
   }
   return causes;
 }
@@ -98,23 +118,67 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-Causes OfOutage(const ClusterSnapshot& cluster) {
-  if (Causes refusals = OfRefusedWrites(cluster); !refusals.empty()) return refusals;
+// Another site must respond, because the fault is otherwise more likely the exporter's own.
+Causes OfSilentLeadingSite(const ClusterSnapshot& cluster) {
   const SiteSnapshot& site = cluster.leading_site();
-  Causes causes = OfStoreOutage(site.store);
-  if (!causes.empty()) {
-    // If the whole site is down and another one works, repairing etcd is not the first step.
-    const bool site_down = site.store.silent.size() == site.store.all.size() && !AnyRespondsOnLeadingSite(cluster);
-    if (!site_down || BestOnOtherSite(cluster) == nullptr) return causes;
-    causes = {{&cause::kSiteSilent, site.name}};
+  const bool another_responds =
+      std::ranges::any_of(cluster.members, [&](auto& m) { return m.id.site != site.name && m.responds; });
+  return another_responds && IsSilent(cluster, site) ? Causes{{&cause::kSiteSilent, site.name}} : Causes();
+}
+
+// A refused connection remains a cause, because it shows that the member's machine may be up.
+Causes WithoutSilentMembers(const ClusterSnapshot& cluster, Causes causes) {
+  for (auto& m : cluster.members)
+    if (m.id.site == cluster.leading_site_name && m.sql && m.sql->answer != Answer::kRefused)
+      std::erase_if(causes, [&](const Diagnosis& found) { return found.who == m.label; });
+  return causes;
+}
+
+// Patroni elects a leader as soon as its store works again, whatever another site has done meanwhile.
+Causes OfLeadersStore(const ClusterSnapshot& cluster) {
+  Causes causes = OfStoreOutage(cluster.leading_site().store);
+  return OtherSitesAreStandbys(cluster) ? causes : WithoutAdviceToStart(std::move(causes));
+}
+
+// A new leader is seen a few polls before the outage ends.
+Causes OfResumedWrites(const ClusterSnapshot& cluster) {
+  for (auto& m : cluster.members)
+    if (m.responds && m.TakesWrites() && m.IsDistinct()) return {{&cause::kWritesResume, m.label}};
+  return {};
+}
+
+// Judges from the outside in: the site, its store, and then the members.
+Causes OfMissingLeader(const ClusterSnapshot& cluster) {
+  const SiteSnapshot& site = cluster.leading_site();
+  Causes causes = OfSilentLeadingSite(cluster);
+  const bool is_silent = !causes.empty();
+  const bool cluster_remains = !is_silent || site.cluster_sites.size() > 1;
+  if (cluster_remains && MemberBeingPromoted(cluster) == nullptr) {
+    if (const Causes of_store = OfLeadersStore(cluster); !of_store.empty()) {
+      Append(causes, of_store);
+      return causes;
+    }
+    if (site.paused()) causes.push_back({&cause::kPaused});
   }
-  if (site.paused()) causes.push_back({&cause::kPaused});
-  Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
+  const Causes failed_polls = OfFailedPolls(cluster, PollFailure::kAffectsClients);
+  Append(causes, is_silent ? WithoutSilentMembers(cluster, failed_polls) : failed_polls);
   if (auto* leader = cluster.leader(); leader != nullptr && leader->stop.shut_down)
     causes.push_back({cluster.demotion ? &cause::kDemoted : &cause::kShutDown, leader->label});
-  if (causes.empty()) causes.push_back({&cause::kNoLeader});
-  Append(causes, OfPendingFailover(cluster));
+  Causes outlook = OfResumedWrites(cluster);
+  if (outlook.empty()) {
+    if (causes.empty()) causes.push_back({&cause::kNoLeader});
+    outlook = OfPendingFailover(cluster);
+  }
+  Append(causes, outlook);
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
+  return causes;
+}
+
+Causes OfOutage(const ClusterSnapshot& cluster) {
+  const Causes refusals = OfRefusedWrites(cluster);
+  Causes causes = refusals.empty() ? OfMissingLeader(cluster) : OfSilentLeadingSite(cluster);
+  Append(causes, refusals);
+  if (MemberBeingPromoted(cluster) == nullptr) Append(causes, OfFormerLeadersSites(cluster));
   return causes;
 }
 
@@ -138,6 +202,26 @@ Causes OfStoreOutage(const EtcdHealth& etcd) {
   else
     return {};
   for (auto& endpoint : etcd.silent) causes.push_back({&cause::kEtcdMemberSilent, endpoint});
+  return causes;
+}
+
+Causes WithoutAdviceToStart(Causes of_store) {
+  for (auto& found : of_store) {
+    if (found.cause == &cause::kEtcdSilent) found.cause = &cause::kEtcdSilentUnverified;
+    if (found.cause == &cause::kEtcdWithoutMajority) found.cause = &cause::kEtcdWithoutMajorityUnverified;
+  }
+  return of_store;
+}
+
+Causes OfFormerLeadersSites(const ClusterSnapshot& cluster) {
+  Causes causes;
+  for (auto& site : cluster.sites) {
+    if (!IsFormerLeadersSite(cluster, site) || site.expected_members == 0) continue;
+    const Cause* lesser = HasFollower(cluster, site) ? &cause::kFewMembers : nullptr;
+    causes.push_back({.cause = &cause::kFormerLeadersSite,
+                      .who = site.name,
+                      .judged_as = site.unmonitored ? site.unmonitored : lesser});
+  }
   return causes;
 }
 
@@ -168,7 +252,9 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
   if (cluster.state.split_brain) return OfSplitBrain(cluster);
   if (cluster.state.up == true) return OfDegradation(cluster);
   if (cluster.FollowsLeaderElsewhere()) return OfStandbyCluster(cluster);
-  Causes causes = OfUnmonitoredSites(cluster);
+  Causes causes = OfSilentLeadingSite(cluster);
+  for (auto& found : causes) found.judged_as = &cause::kAmbiguousIdentity;  // No outage is proven.
+  Append(causes, OfUnmonitoredSites(cluster));
   for (auto& m : cluster.members) {
     if (m.responds && m.Writable() && !cluster.identified) causes.push_back({&cause::kAmbiguousIdentity, m.label});
     if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});

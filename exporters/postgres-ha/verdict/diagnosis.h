@@ -24,6 +24,12 @@ Causes OfServers(const ClusterSnapshot& cluster);
 // The part that concerns the standbys and the failover.
 Causes OfRedundancy(const ClusterSnapshot& cluster);
 Causes OfStoreOutage(const EtcdHealth& etcd);
+// For a store whose return may let its Patroni elect a second leader.
+Causes WithoutAdviceToStart(Causes of_store);
+// Names the sites that must stay stopped after a takeover.
+Causes OfFormerLeadersSites(const ClusterSnapshot& cluster);
+// Whether a member of the site follows the leader, as far as is known.
+bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site);
 
 // What a failover to the member would lose now.
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member);

@@ -22,6 +22,13 @@ void PatroniFacts::Step(const MemberId& member, const PatroniLook& look, Instant
     last_seen_[member].See(*look.dcs_last_seen_unix_seconds, end, kLastSeenFresh);
 }
 
+void PatroniFacts::ObserveContact(const std::string& site, const PatroniLook& look, Instant end) {
+  auto& alive = sites_[site].alive;
+  // A poll that times out takes long, so a failure has to hold for longer.
+  alive[look.asked].See(look.alive, end, look.alive ? kPatroniFresh : kLastSeenFresh);
+  std::erase_if(alive, [&](auto& item) { return !item.second.At(end); });
+}
+
 void PatroniFacts::KeepOnlySitesOf(const DataSetOptions& options) {
   std::erase_if(sites_, [&](auto& item) { return options.Site(item.first) == nullptr; });
 }
@@ -35,7 +42,11 @@ PatroniSite PatroniFacts::At(const std::string& site, Instant now) const {
   auto found = sites_.find(site);
   if (found == sites_.end()) return {};
   const Site& seen = found->second;
-  return {CopyIfFresh(seen.state, now), CopyIfFresh(seen.config, now), CopyIfFresh(seen.history, now), seen.config.end()};
+  Tri responds;
+  for (auto& [address, poll] : seen.alive)
+    if (const bool* alive = poll.At(now)) responds = *alive || responds.IsYes();
+  return {CopyIfFresh(seen.state, now), CopyIfFresh(seen.config, now), CopyIfFresh(seen.history, now), seen.config.end(),
+          responds};
 }
 
 std::optional<double> PatroniFacts::StoreContactOf(const MemberId& member, Instant now) const {

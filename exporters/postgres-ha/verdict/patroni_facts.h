@@ -19,6 +19,7 @@ struct PatroniSite {
   std::optional<PatroniConfig> config;
   std::optional<std::vector<Promotion>> history;
   Instant config_polled = Instant::min();
+  Tri responds = {};  // Any Patroni on the site does. Unknown if none has been polled lately.
 
   const PatroniConfig* settings() const { return config ? &*config : nullptr; }
 };
@@ -31,6 +32,8 @@ class PatroniFacts {
  public:
   // `member`: whose Patroni was asked, "" if that is not known.
   void Step(const MemberId& member, const PatroniLook& look, Instant end);
+  // Records whether the Patroni that was polled for `site` has responded.
+  void ObserveContact(const std::string& site, const PatroniLook& look, Instant end);
   void KeepOnlySitesOf(const DataSetOptions& options);
   // Whether Patroni makes the servers of the site read-only.
   bool IsReadOnly(const std::string& site, const Now& now) const;
@@ -43,6 +46,7 @@ class PatroniFacts {
     Seen<PatroniSite::State> state;
     Seen<PatroniConfig> config;
     Seen<std::vector<Promotion>> history;
+    std::map<std::string, Seen<bool>> alive;  // By address.
   };
   std::map<std::string, Site> sites_;
   std::map<MemberId, Seen<double>> last_seen_;

@@ -16,6 +16,7 @@ class PatroniLists {
   void KeepOnlySitesOf(const DataSetOptions& options);
 
   bool empty() const { return newest_.empty(); }
+  bool HasList(const std::string& site) const { return newest_.contains(site); }  // Of any age.
   // The start of the poll that returned the newest list. The site must have one.
   Instant PolledAt(const std::string& site) const { return newest_.at(site).Last()->poll_begin; }
   // Whether the member is the leader and is running. Unknown without a fresh list, because the leader may have changed.

@@ -3,6 +3,7 @@
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
@@ -97,21 +98,18 @@ Causes OfSuccessors(const ClusterSnapshot& cluster) {
 Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   if (site.unmonitored != nullptr) return {};
   int known = 0;
-  bool has_follower = false;
   bool has_idle_disconnected = false;  // Without writes, no lag reveals it.
   std::optional<double> least_loss;
   for (auto& m : cluster.members) {
     if (m.id.site != site.name || m.retired) continue;
     ++known;
-    const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
-    has_follower |= m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at);
     has_idle_disconnected |= IsDisconnected(cluster, m) && !m.lags;
     if (const auto loss = m.lag.loss_seconds) least_loss = std::min(*loss, least_loss.value_or(*loss));
   }
   const std::string who = cluster.sites.size() > 1 ? "site " + site.name : "";
   Causes causes;
   const bool is_standby_site = cluster.state.up == true && site.name != cluster.leading_site_name;
-  if (!has_follower && is_standby_site && site.expected_members.value_or(known) > 0)
+  if (!HasFollower(cluster, site) && is_standby_site && site.expected_members.value_or(known) > 0)
     causes.push_back({&cause::kSiteWithoutStandby, who});
   else if (site.expected_members > known || has_idle_disconnected)
     causes.push_back({&cause::kFewMembers, who});
@@ -121,6 +119,9 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
 }
 
 Causes OfStore(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  // The parts of a silent site are no causes of their own, and a former leader must not get its store back.
+  const bool is_separate = !site.SharesClusterWith(cluster.leading_site_name);
+  if (is_separate && (IsSilent(cluster, site) || IsFormerLeadersSite(cluster, site))) return {};
   Causes causes = OfStoreOutage(site.store);
   if (causes.empty()) {
     for (auto& endpoint : site.store.ill) causes.push_back({&cause::kEtcdMemberUnhealthy, endpoint});
@@ -134,7 +135,7 @@ Causes OfStore(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   if (causes.front().cause == &cause::kEtcdSilent && serves_patroni) return {{&cause::kEtcdUnreachable}};
   const bool has_alarm = std::ranges::any_of(site.store.looks, [](auto& look) { return look.alarms > 0; });
   for (auto& found : causes) found.judged_as = has_alarm ? &cause::kEtcdStuck : &cause::kEtcdWithoutMajority;
-  return causes;
+  return MayLeadOnceStarted(cluster, site) ? WithoutAdviceToStart(std::move(causes)) : causes;
 }
 
 // An outage of the write port has its own causes.
@@ -148,6 +149,14 @@ bool IsMisrouted(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
 }
 
 }  // namespace
+
+bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  return std::ranges::any_of(cluster.members, [&](const MemberSnapshot& m) {
+    if (m.id.site != site.name || m.retired) return false;
+    const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
+    return m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at);
+  });
+}
 
 Causes OfRedundancy(const ClusterSnapshot& cluster) {
   Causes causes;

@@ -16,6 +16,9 @@ SiteSnapshot SnapshotOfSite(const SnapshotSources& from, const SiteOptions& opti
   const std::vector<const SiteOptions*> cluster = from.members.SitesOfCluster(site.name);
   for (auto* other : cluster) site.cluster_sites.push_back(other->name);
   site.standby_cluster = from.members.lists().IsStandbyCluster(site.name);
+  site.awaits_list = !site.patroni.empty() && !from.members.lists().HasList(site.name);
+  if (auto* lock = from.history.LockOf(site.name); lock != nullptr && lock->connected())
+    site.lock_holder = lock->holder();
   if (site.reported.state)
     site.failover_candidates = FailoverCandidates(from.members.all(), roles, site.name, site.reported.settings(),
                                                   from.history.wal().written, now);
@@ -45,7 +48,7 @@ std::optional<Prospect> ProspectOf(const MemberSnapshot& m, const ClusterSnapsho
     if (site.store.stuck) return Prospect{false, &cause::kEtcdStuck};
     if (site.store.quorum == false) return Prospect{false, &cause::kEtcdWithoutMajority};
     if (site.paused()) return Prospect{false, &cause::kPaused};
-  } else if (!lists.empty()) {
+  } else if (!lists.empty() && !site.awaits_list) {
     return Prospect{false, &cause::kUnlisted};
   } else if (site.failover_time && m.RespondsAsStandby()) {
     // The configuration declares another failover manager. Only a standby that is fed without delay counts.
@@ -68,6 +71,7 @@ MemberSnapshot SnapshotOfMember(const SnapshotSources& from, const MemberId& id,
     for (auto& other : members.OtherNames(id))
       if (members.all().at(other).Answers(now.at) && !members.IsAlias(other, now.at))
         m.alias_of = LabelOf(members.all(), other);
+  m.listed = members.lists().Contains(id, m, now.at).IsYes();
   m.reported_leader = members.lists().IsLeader(id, m, now.at);
   m.reported_running = members.lists().IsRunning(id, m);
   if (m.sql && m.sql->answer == Answer::kAnswered && !m.sql->in_recovery)

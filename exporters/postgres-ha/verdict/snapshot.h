@@ -39,6 +39,7 @@ struct MemberSnapshot : Member {
   bool responds = false;           // A fresh SQL poll succeeded.
   bool retired = false;            // See Membership::IsRetired().
   std::string alias_of;            // The label of the member that represents the same server, if there is one.
+  bool listed = false;             // Patroni's newest list is fresh, and contains it.
   Tri reported_leader;             // According to Patroni.
   Tri reported_running;            // According to Patroni.
   const Cause* refusal = nullptr;  // Why a primary accepts no writes.
@@ -59,7 +60,9 @@ struct SiteSnapshot : SiteOptions {
   PatroniSite reported;
   std::vector<std::string> cluster_sites;  // The sites of the same Patroni cluster, including this one.
   bool standby_cluster = false;
-  const Cause* unmonitored = nullptr;  // Why the exporter cannot poll the servers of this site.
+  bool awaits_list = false;                // It has a Patroni, which has not yet listed its members.
+  std::optional<std::string> lock_holder;  // According to the watch on the site's etcd, while that is connected.
+  const Cause* unmonitored = nullptr;      // Why the exporter cannot poll the servers of this site.
   std::optional<int> failover_candidates;
   EtcdHealth own_etcd;                          // The members that this site's configuration names.
   EtcdHealth store;                             // The members that any of `cluster_sites` names.
@@ -111,6 +114,7 @@ struct ClusterSnapshot {
   Headline state = postgres.Summary(now);
   bool leads_elsewhere = false;  // See Availability::LeadsElsewhere().
   bool identified = false;       // See ClusterIdentity::decided().
+  bool needs_operator = false;   // IsFailoverRuledOut() has held for longer than an election takes to show.
   MemberId last_leader = {};
   std::string leading_site_name = {};
   std::vector<MemberSnapshot> members = {};  // Sorted by MemberId.

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 
+#include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
 
 // After an edge everything is looked at faster, for long enough to see the end of most failovers.
 constexpr Duration kFastFor = std::chrono::seconds(120);
+
+// An election begins when the lock is free, and its winner shows within two polls of Patroni.
+constexpr Duration kElectionShowsWithin = std::chrono::seconds(5);
 
 SqlLook PollOfLostAddress() {
   SqlLook look;
@@ -176,6 +180,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
 void DataSet::Observe(const Evidence& e, const PatroniLook& look, const Now& now) {
   const PollTime time{e.begin, e.end};
   if (look.alive) availability_.ObserveContact(e.begin);
+  patroni_.ObserveContact(e.member.site, look, e.end);
   if (look.alive && e.member == history_.leader())
     history_.ObserveStore(FailoverHistory::StoreObserver::kPatroni, look.has_cluster, e.end);
   if (look.history) history_.ObserveHistory(*look.history, availability_.service());
@@ -222,16 +227,27 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
   if (round->opened || round->closed || round->short_failure) PollFaster(end);
   if (round->opened || round->closed) aftermath_until_ = end + kFastFor;
   if (round->opened) outage_.Clear();
-  if (postgres().open_outage()) outage_.Update(CausesOf(Snapshot(now)));
-  if (postgres().open_outage() && !outage_.causes().empty()) {
-    const Diagnosis& first = outage_.causes().front();
-    availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.cause->is));
-  }
+  if (postgres().open_outage())
+    ExplainOutage(end, now);
+  else
+    failover_ruled_out_since_.reset();
   const Service* write_port = routes_.service(RouteKind::kReadWrite);
   if (postgres().open_outage() || (write_port && write_port->open_outage()))
     client_outages_.ObserveOtherOutage(end, now);
   else if (postgres().Summary(now).up == true)
     client_outages_.Observe(clients_.Status(end).blockages, end, now);
+}
+
+void DataSet::ExplainOutage(Instant end, const Now& now) {
+  const ClusterSnapshot cluster = Snapshot(now);
+  if (!IsFailoverRuledOut(cluster))
+    failover_ruled_out_since_.reset();
+  else if (!failover_ruled_out_since_)
+    failover_ruled_out_since_ = end;
+  outage_.Update(CausesOf(cluster));
+  if (outage_.causes().empty()) return;
+  const Diagnosis& first = outage_.causes().front();
+  availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.cause->is));
 }
 
 void DataSet::PollFaster(Instant from) {
@@ -248,6 +264,8 @@ bool DataSet::PollsFast(const MemberId& id, Instant now) const {
 
 const SiteOptions& DataSet::LeadingSite() const {
   const SiteOptions* site = options().Site(history_.leader().site);
+  if (site == nullptr && !postgres().last_holder().empty())  // The state file names it.
+    site = options().Site(IdOf(members_.all(), options(), postgres().last_holder()).site);
   return site ? *site : options().sites.front();
 }
 
@@ -284,6 +302,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   cluster.write_port_has_worked = write_port_.has_worked();
   if (!cluster.leads_elsewhere) cluster.client_outages = client_outages_.service();
   cluster.outage_causes = outage_.causes();
+  cluster.needs_operator = failover_ruled_out_since_ && now.at - *failover_ruled_out_since_ >= kElectionShowsWithin &&
+                           IsFailoverRuledOut(cluster);
   return cluster;
 }
 

@@ -77,6 +77,7 @@ class DataSet final : public ServiceVerdict {
   void UpdateBackends(Instant now);
   void DropFormerMembers();
   const SiteOptions& LeadingSite() const;  // The site of the last leader, or else the first one.
+  void ExplainOutage(Instant end, const Now& now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;
   JsonObject SaveDetails(const Now& now) const override;
@@ -99,6 +100,7 @@ class DataSet final : public ServiceVerdict {
   EtcdFacts etcd_;
   VerifiedCheck write_port_, application_;
   OutageExplanation outage_;
+  std::optional<Instant> failover_ruled_out_since_;
   Instant fast_until_, aftermath_until_;
   Pace pace_ = Pace::kCalm;
 };

@@ -519,8 +519,13 @@ TEST(PostgresForecast, QuorumCommitNeedsEnoughStandbysForAPromotion) {
   DataSet set(c.options);
   c.Poll(set, 0);
   c.sql["pg1"] = c.sql["pg2"] = Failed(Answer::kRefused);
-  for (double at = 1; at < 3; at += 0.25) c.Poll(set, at);
-  EXPECT_THAT(InWords(Explain(CausesOf(set.Snapshot(NowAt(3))), NowAt(3))), HasSubstr("too few quorum standbys"));
+  const auto causes_after = [&](double begin, double end) {
+    for (double at = begin; at < end; at += 0.25) c.Poll(set, at);
+    return InWords(Explain(CausesOf(set.Snapshot(NowAt(end))), NowAt(end)));
+  };
+  EXPECT_THAT(causes_after(1, 20), testing::Not(HasSubstr("too few quorum standbys")));
+  std::erase_if(c.patroni.members, [](auto& member) { return member.name != "pg3"; });
+  EXPECT_THAT(causes_after(20, 27), HasSubstr("too few quorum standbys"));
 }
 
 TEST(PostgresForecast, RouteFailsWithItsMachine) {

@@ -111,6 +111,7 @@ TEST(PostgresReport, NamesAnEtcdWithoutItsMajority) {
   for (double at = 0; at < 20; at += 0.25) {
     DeliverSql(set, "pg1", at, 0.005, at < 10 ? Primary(1000) : Standby(1000));
     DeliverSql(set, "pg2", at, 0.005, Standby(1000));
+    DeliverSql(set, "pgc1", at, 0.005, Standby(1000));
   }
   for (std::string host : {"10.0.0.7", "10.0.0.8", "10.0.0.9"}) {
     EtcdLook look;
@@ -193,15 +194,16 @@ TEST(PostgresReport, NamesTheMemberForManualFailover) {
       testing::Contains(testing::Pair(
           "Why",
           HasSubstr("pgc1: there is no automatic failover; this member can be promoted manually (it had everything"))));
-  EXPECT_EQ(RowOf(lost.now, "Do now"),
-            "If the leader's site is lost, promote that member as described in the runbook.");
-  EXPECT_THAT(lost.events[0].text, HasSubstr("this member can be promoted manually"));
+  EXPECT_THAT(RowOf(lost.now, "Do now"), HasSubstr("First check that site by another path than this link"));
+  EXPECT_EQ(lost.now.runbook, "PostgresPromoteByHand");
+  EXPECT_THAT(lost.events[0].text, HasSubstr("either the site or the link to it is down"));
 }
 
 // The loss is what the standby lacked when the leader failed, however long ago that was.
 TEST(PostgresReport, ExpectedLossDoesNotGrowDuringAnOutage) {
   EXPECT_THAT(LostSite(500, 300).now.rows,
-              testing::Contains(testing::Pair("Why", HasSubstr("(up to 1 s of writes would be lost"))));
+              testing::Contains(testing::Pair(
+                  "Why", HasSubstr("(up to 1 s of writes would be lost, but only if the leader has stopped)"))));
 }
 
 // The status page, the log and the metrics use the same causes and the same wording.
@@ -253,10 +255,9 @@ TEST(PostgresReport, BlamesASilentEtcdOnlyWhileAMemberOnItsSiteResponds) {
     set.Step({{"etcd 10.0.0.7", At(19.8), At(19.9)}, {"on-premise", ""}, silent}, NowAt(19.9));
     const ReportCard card = Describe(set, NowAt(20)).now;
     EXPECT_EQ(card.grade, Grade::kDown);
-    EXPECT_EQ(RowOf(card, "Why") == "on-premise: neither a member nor etcd responds on the leader's site.",
-              !standby_responds)
+    EXPECT_EQ(RowOf(card, "Why").starts_with("on-premise: nothing responds on the leader's site"), !standby_responds)
         << RowOf(card, "Why");
-    EXPECT_EQ(card.runbook, standby_responds ? "PostgresDcsWithoutQuorum" : "PostgresNoLeader");
+    EXPECT_EQ(card.runbook, standby_responds ? "PostgresDcsWithoutQuorum" : "PostgresPromoteByHand");
   }
 }
 
