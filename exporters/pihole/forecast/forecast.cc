@@ -115,9 +115,11 @@ class DnsChecklist {
     const PiholeSnapshot* successor = move == changes.rend() ? nullptr : snapshot_.Find(move->to);
     if (successor == nullptr || (!gone_.whole_machine && !route.holder.Tracks(holder->name))) {
       const std::string when = gone_.whole_machine ? "" : " when only pihole-FTL stops";
+      const std::string test =
+          gone_.whole_machine ? "stop it on " + holder->name + " for a minute."
+                              : "let it track pihole-FTL, and stop pihole-FTL on " + holder->name + " for two minutes.";
       list.Unknown("route_moves", route.name + " has not been seen to leave " + holder->name + when + ".",
-                   gone_.whole_machine ? "Stop keepalived there for a minute."
-                                       : "Let keepalived track pihole-FTL, then stop that there for two minutes.");
+                   "Check that keepalived runs on another Pi-hole. Then, in a maintenance window, " + test);
       CheckSettings(holder, successor, list);
       return std::nullopt;
     }

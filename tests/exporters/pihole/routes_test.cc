@@ -72,6 +72,12 @@ TEST_F(Routes, AreNoFurtherServer) {
   EXPECT_EQ(Without("vip") + ", " + Without("10.0.0.53"), "no forecast, no forecast");
 }
 
+TEST_F(Routes, ATestOfTheMoveBeginsWithACheckOfTheSuccessor) {
+  Run(30, "a");
+  const std::string advice = RowOf(StatusReport(piholes_.Snapshot(NowAt(at_))).next, "If a fails");
+  EXPECT_NE(advice.find("Check that keepalived runs on another Pi-hole. Then"), std::string::npos) << advice;
+}
+
 TEST_F(Routes, TheHolderMayGoOnlyIfTheAddressHasMovedInThatKindOfFailure) {
   Run(10, "a");
   EXPECT_EQ(Without("b"), "unknown route_holder");

@@ -65,8 +65,24 @@ TEST(PiholesReport, ListsEveryPossibleCause) {
   using testing::AllOf, testing::HasSubstr;
   EXPECT_THAT(advice(Each(kTimeout), ApiState::kOk), AllOf(HasSubstr("dns.listeningMode"), HasSubstr("port 53")));
   EXPECT_THAT(advice({{"uncached", kServfail}}, ApiState::kOk), AllOf(HasSubstr("DNSSEC"), HasSubstr("upstream")));
-  EXPECT_THAT(advice({}, ApiState::kTimeout), AllOf(HasSubstr("api.timeout"), HasSubstr("restart")));
+  EXPECT_THAT(advice({}, ApiState::kTimeout), AllOf(HasSubstr("api.timeout"), HasSubstr("webserver.log")));
   EXPECT_THAT(advice({{"resolve", kNxdomain}}, ApiState::kOk), HasSubstr("local record"));
+}
+
+// It may be the last one that does, and a restart may fail.
+TEST(PiholesReport, NeverRestartsAPiholeThatResolves) {
+  for (const ApiState api :
+       {ApiState::kTimeout, ApiState::kUnreachable, ApiState::kNoConnection, ApiState::kAuthFailed}) {
+    const std::string advice = RowOf(Scene({}, api, {"a"}).Seen().now, "Do now");
+    EXPECT_NE(advice, "");
+    EXPECT_THAT(advice, testing::Not(testing::ContainsRegex("[Rr]estart|[Kk]ill|[Ss]top")));
+  }
+}
+
+// The silence may be that of the path from the exporter.
+TEST(PiholesReport, AsksForALocalQueryBeforeAHungPiholeIsKilled) {
+  EXPECT_THAT(RowOf(Scene(Each(kTimeout), ApiState::kTimeout).Seen().now, "Do now"),
+              testing::StartsWith("Run dig pi.hole @127.0.0.1 on that Pi-hole. If that times out too, kill"));
 }
 
 // Thirty rows would push the advice off the screen.
