@@ -324,9 +324,28 @@ class SiteChecklist {
   Checklist& list_;
 };
 
+// Whether one of a site's own checks gets a response from the machine, at another address than a public one.
+bool RespondsInternally(const std::string& machine, const SitesSnapshot& snapshot) {
+  for (auto& site : snapshot.sites) {
+    for (auto& check : site.checks) {
+      const bool responds = check.fresh && check.last && (check.last->passed() || check.last->responded());
+      if (IsBuiltInCheck(check.name) || !responds) continue;
+      const std::string& address = check.last->wire.address.empty() ? check.dependency_host : check.last->wire.address;
+      const bool is_there = MachineOf(address) == machine || MachineOf(check.dependency_host) == machine;
+      if (is_there && std::ranges::count(site.addresses, address) == 0) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<Forecast> Forecasts(const SitesSnapshot& snapshot) {
-  return ForecastEach(snapshot.all_clients, PartsOf(snapshot), snapshot.now.at,
-                      [&](const FailedSet& gone, Checklist& list) { SiteChecklist(snapshot, gone, list).Fill(); });
+  std::vector<Forecast> forecasts =
+      ForecastEach(snapshot.all_clients, PartsOf(snapshot), snapshot.now.at,
+                   [&](const FailedSet& gone, Checklist& list) { SiteChecklist(snapshot, gone, list).Fill(); });
+  // /service needs this to tell a broken link from failed servers behind a working one.
+  for (Forecast& forecast : forecasts)
+    if (forecast.by == "machine" && RespondsInternally(forecast.gone, snapshot)) forecast.healthy = true;
+  return forecasts;
 }

@@ -229,6 +229,22 @@ TEST_F(SiteForecast, TheStandbysOwnChecksMustNotFail) {
   }
 }
 
+TEST_F(SiteForecast, AMachineIsHealthyOnlyWhileItRespondsAtAPrivateAddress) {
+  DeclareMachines({{"server1", "home", {"10.0.0.1", "192.168.0.1"}}});
+  const auto health_after = [&](const std::string& address, Reason reason) {
+    Run(2);
+    SiteEvidence evidence = Check(at_ - 1.5, "home", "backend", reason);
+    ResultIn(evidence).wire.address = address;
+    Step(sites_, evidence);
+    return Without("server1").healthy;
+  };
+  EXPECT_TRUE(health_after("10.0.0.1", Reason::kPassed).IsUnknown()) << "the public address does not use the link";
+  EXPECT_TRUE(health_after("192.168.0.1", Reason::kConnectTimeout).IsUnknown());
+  EXPECT_TRUE(health_after("192.168.0.1", Reason::kPassed).IsYes());
+  Run(120);
+  EXPECT_TRUE(Without("server1").healthy.IsUnknown()) << "the response is too old";
+}
+
 TEST_F(SiteForecast, ARaisedTtlCountsBeforeTheResolversHaveIt) {
   FailOverAndBack();
   Step(sites_, Path(at_ - 0.5, "record", "home", Reason::kPassed, 600));
