@@ -32,12 +32,10 @@ const Cause kOwnNetworkFails{"own_network_fails", "no anchor responds either, so
                              "Check the network of the exporter's host.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kNameServerKeepsFailedSite{
     "name_server_keeps_failed_site", "still returns a site that is down, unlike another name server of the zone",
-    "Update the zone on that name server, or stop it so that resolvers use the others.", "SiteClientsNotServed",
-    FaultLevel::kOutage};
+    "Update the zone on that name server.", "SiteClientsNotServed", FaultLevel::kOutage};
 const Cause kNameServerLacksName{"name_server_lacks_name",
                                  "has no address for the public name, unlike another name server of the zone",
-                                 "Update the zone on that name server, or stop it so that resolvers use the others.",
-                                 "SiteClientsNotServed", FaultLevel::kOutage};
+                                 "Update the zone on that name server.", "SiteClientsNotServed", FaultLevel::kOutage};
 const Cause kNameServerDisagrees{"name_server_disagrees", "returns another site than another name server of the zone",
                                  "Check the zone transfers to that name server.", "SiteResolverStale",
                                  FaultLevel::kDefect};

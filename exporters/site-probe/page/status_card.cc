@@ -95,26 +95,37 @@ std::string WhereClientsGo(const SitesSnapshot& snapshot) {
   return text;
 }
 
+// The exporter knows neither whether the site fails only for itself, nor whether the standby can do more than respond.
+std::string ChecksBeforeManualMove(const std::string& site, const std::string& standby, const std::string& record) {
+  return "Request " + record + " from another network. If that fails too, repair " + site + ". Point DNS to " +
+         standby + " only if " + standby + " accepts writes.";
+}
+
 // Whether the DNS provider will move the clients of a site that is down to `standby`, and when.
 std::string FailoverAdvice(const SiteSnapshot& site, const std::string& standby, const SitesSnapshot& snapshot) {
   if (!snapshot.record_site.empty() && snapshot.record_site != site.name)
     return "Wait: DNS points to " + snapshot.record_site + " already, and clients follow as their caches expire.";
-  const std::string switch_manually = "Point DNS to " + standby + " manually: ";
+  const std::optional<CheckResult>& last = site.public_check().last;
+  if (last && last->passed()) return "Wait for the next polls.";
+  const std::string checks = ChecksBeforeManualMove(site.name, standby, snapshot.record);
   if (auto& deadline = site.failover_deadline) {
     const std::string time = ClockText(deadline->unix_seconds, snapshot.now);
-    if (deadline->missed.IsYes()) return switch_manually + "its provider should have done so by " + time + ".";
+    if (deadline->missed.IsYes()) return checks + " The DNS provider should have moved the clients by " + time + ".";
     return "Wait: the DNS provider should send clients to " + standby + " by " + time + ".";
   }
   if (site.provider_check().passed_unix_seconds > site.declared_unix_seconds)
-    return switch_manually + site.name + " still passes the check of the DNS provider.";
-  return "Make sure that DNS sends clients to " + standby + ".";
+    return checks + " The DNS provider will not move the clients, because " + site.name + " still passes its check.";
+  return checks;
 }
 
+// After a takeover, starting the other site would start a former database leader.
 ReportCard AllSitesDownCard(const SitesSnapshot& snapshot) {
+  const std::string advice = "Request " + snapshot.record +
+                             " from another network. If that fails too, repair the site that served users last.";
   return {Grade::kDown,
           "No site serves " + snapshot.record,
           "Users are not served, wherever DNS sends them.",
-          {{"Why", WhySitesAreDown(snapshot)}, {"Do now", "Restore the site that is easier to repair."}},
+          {{"Why", WhySitesAreDown(snapshot)}, {"Do now", advice}},
           "SitesDown"};
 }
 
@@ -160,7 +171,9 @@ ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
   } else if (is_cached) {
     card.rows.emplace_back("Do now", "Flush the cache of each resolver that still points to " + Joined(down) + ".");
   } else if (std::ranges::count(snapshot.resolvers, std::string(kForeignAddress), &ResolverSnapshot::destination) > 0) {
-    card.rows.emplace_back("Do now", "Repair " + Joined(down) + ", or let the proxy at that address use another site.");
+    card.rows.emplace_back(
+        "Do now",
+        "Check to which site the proxy at that address sends clients. Choose another one only if it accepts writes.");
   } else {
     AddCauses(snapshot.PathCauses(false), card);
   }

@@ -74,7 +74,7 @@ TEST_F(NameServers, OneThatKeepsAFailedSiteProlongsTheOutage) {
   EXPECT_EQ(State(), "0 ns2 name_server_keeps_failed_site");
   const ReportCard card = ReportAt(sites_, at_).now;
   EXPECT_EQ(card.title, "Some clients do not reach shop.example");
-  EXPECT_EQ(RowOf(card, "Do now"), "Update the zone on that name server, or stop it so that resolvers use the others.");
+  EXPECT_EQ(RowOf(card, "Do now"), "Update the zone on that name server.");
   Run(40, "cloud", "cloud");
   EXPECT_EQ(State(), "1");
 }

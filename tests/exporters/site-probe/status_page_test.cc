@@ -26,6 +26,9 @@ Report After(Reason home, Reason cloud, const std::string& leads = "home") {
 }
 
 constexpr auto kWell = Reason::kPassed, kDead = Reason::kConnectRefused;
+const std::string kChecksFirst =
+    "Request shop.example from another network. If that fails too, repair home. Point DNS to cloud only if cloud "
+    "accepts writes.";
 
 TEST(SitesReport, StatesAvailabilityAndRedundancy) {
   const Report well = After(kWell, kWell);
@@ -45,7 +48,7 @@ TEST(SitesReport, NamesTheSiteThatIsDownAndWhy) {
   EXPECT_EQ(down.now.title, "Site home is down");
   EXPECT_EQ(down.now.lead.substr(0, 41), "It has not served shop.example for 10.5 s");
   EXPECT_EQ(RowOf(down.now, "Why"), "The request for shop.example fails at home: connection refused.");
-  EXPECT_EQ(RowOf(down.now, "Do now"), "Make sure that DNS sends clients to cloud.");
+  EXPECT_EQ(RowOf(down.now, "Do now"), kChecksFirst);
   EXPECT_EQ(down.now.runbook, "SiteDown");
   EXPECT_EQ(down.next.title, "It would not survive the next failure");
 }
@@ -77,8 +80,27 @@ TEST(SitesReport, StatesWhetherDnsWillFailOver) {
   };
   EXPECT_THAT(says(kDead, 20), testing::StartsWith("Wait: the DNS provider should send clients to cloud by "));
   EXPECT_THAT(says(kDead, 60),
-              testing::StartsWith("Point DNS to cloud manually: its provider should have done so by "));
-  EXPECT_EQ(says(kWell, 20), "Point DNS to cloud manually: home still passes the check of the DNS provider.");
+              testing::StartsWith(kChecksFirst + " The DNS provider should have moved the clients by "));
+  EXPECT_EQ(says(kWell, 20),
+            kChecksFirst + " The DNS provider will not move the clients, because home still passes its check.");
+}
+
+// After a restart of the web server, the provider's check passes before the site counts as up again.
+TEST(SitesReport, DoesNotMoveClientsFromASiteThatHasRespondedAgain) {
+  Sites sites(TwoSites());
+  for (double at = 0; at <= 20; ++at) {
+    const Reason home = at < 10 || at == 20 ? kWell : kDead;
+    Look(sites, at, home, kWell, "home");
+    Step(sites, Check(at + 0.2, "home", "provider", home));
+  }
+  const ReportCard card = ReportAt(sites, 20.5).now;
+  EXPECT_EQ(card.title, "Site home is down");
+  EXPECT_EQ(RowOf(card, "Do now"), "Wait for the next polls.");
+}
+
+TEST(SitesReport, DoesNotLeaveTheChoiceOfASiteToConvenience) {
+  EXPECT_EQ(RowOf(After(kDead, kDead).now, "Do now"),
+            "Request shop.example from another network. If that fails too, repair the site that served users last.");
 }
 
 // The record holds the addresses of both.
@@ -114,7 +136,9 @@ TEST(SitesReport, DoesNotBlameCachesBehindAProxy) {
       Step(sites, Path(at + 0.1, resolver, kForeignAddress, at < 10 ? kWell : Reason::kDnsForeign));
   }
   const ReportCard card = ReportAt(sites, 20).now;
-  EXPECT_EQ(RowOf(card, "Do now"), "Repair home, or let the proxy at that address use another site.");
+  EXPECT_EQ(
+      RowOf(card, "Do now"),
+      "Check to which site the proxy at that address sends clients. Choose another one only if it accepts writes.");
   EXPECT_EQ(card.runbook, "SiteUnreachable");
 }
 
