@@ -39,6 +39,7 @@ FailureScenario ScenarioOf(const Service& service, std::string_view by, const st
     scenario.gone.parts.insert(part->name);
     if (by != "site" && forecast.site.empty()) forecast.site = DeclaredSiteOf(*part);
     if (by != "site" && forecast.site.empty()) forecast.site = part->site;
+    if (by == "site" && part->name == name) forecast.healthy = part->healthy;  // It has no forecast as a part.
     if (!part->active && part->name != service.holder()) continue;
     forecast.active_part = part->name;
     forecast.switchover = part->switchover;

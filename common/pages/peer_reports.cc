@@ -1,6 +1,7 @@
 #include "common/pages/peer_reports.h"
 
 #include <algorithm>
+#include <set>
 
 #include "common/json.h"
 #include "common/utf8.h"
@@ -27,6 +28,7 @@ std::size_t EntriesIn(JsonView all) {
   std::size_t entries = 0;
   for (JsonView report : all["reports"].Items()) {
     entries += report["now"]["rows"].Items().size() + report["next"]["rows"].Items().size();
+    entries += report["failed_machines"].Items().size();
     for (JsonView forecast : report["plugs"].Items()) {
       ++entries;
       for (const char* list : {"preconditions", "assumptions", "general_assumptions", "successors"})
@@ -108,6 +110,19 @@ Forecast ForecastIn(JsonView value) {
   return forecast;
 }
 
+// Releases up to f00b85f7 do not send this list. A machine without a healthy server comes closest.
+std::vector<std::string> FailedMachinesIn(JsonView list, const std::vector<Forecast>& forecasts) {
+  std::set<std::string> failed;
+  for (JsonView name : list.Items()) failed.insert(NameIn(name));
+  if (!list.IsArray()) {
+    for (auto& part : forecasts)
+      if (part.healthy.IsNo() && !part.machine.empty()) failed.insert(part.machine);
+    for (auto& part : forecasts)
+      if (part.healthy.IsYes()) failed.erase(part.machine);
+  }
+  return {failed.begin(), failed.end()};
+}
+
 // The outcome is unknown, because a peer's last report may be old, and has no preconditions.
 Forecast PeerForecastIn(JsonView value) {
   Forecast forecast{NameIn(value["service"]), NameIn(value["scope"]), ByNamed(value["by"].String().value_or("")),
@@ -134,6 +149,7 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     report.now = CardIn(value["now"]);
     report.next = SurvivalCardIn(value["next"]);
     for (JsonView forecast : value["plugs"].Items()) report.forecasts.push_back(ForecastIn(forecast));
+    report.failed_machines = FailedMachinesIn(value["failed_machines"], report.forecasts);
   }
   for (auto& [name, addresses] : all["machines"].Members()) {
     std::vector<std::string> texts;

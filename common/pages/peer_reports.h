@@ -17,7 +17,7 @@ using Machines = std::map<std::string, std::vector<std::string>>;
 
 struct PeerReports {
   std::string program, id, host;
-  std::vector<Report> reports = {};  // Only with name, now, next and forecasts.
+  std::vector<Report> reports = {};  // Only with name, now, next, forecasts and failed_machines.
   Machines machines = {};
   MachineList declared_machines = {};
   std::vector<Unmatched> unmatched = {};

@@ -26,7 +26,8 @@ JsonObject OneReportJson(const Report& report) {
   return {{"name", NonEmpty(report.name)},
           {"now", CardJson(report.now)},
           {"next", CardJson(report.next)},
-          {"plugs", forecasts}};
+          {"plugs", forecasts},
+          {"failed_machines", JsonArray(report.failed_machines.begin(), report.failed_machines.end())}};
 }
 
 void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {

@@ -7,28 +7,22 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/endpoint/host_port.h"
 #include "common/endpoint/machines.h"
 #include "common/forecast/next_failure.h"
 #include "common/pages/html.h"
 #include "common/pages/report_json.h"
 #include "common/pages/report_parts.h"
 #include "common/pages/runbooks.h"
+#include "common/pages/site_summary.h"
 #include "common/text/quantity.h"
+#include "common/text/strings.h"
 #include "common/verdict/words.h"
 
 namespace {
 
 constexpr std::size_t kCardsShown = 5;  // The table below the cards lists all services.
 constexpr double kFreshSeconds = 60;    // How long the response of a peer counts. Peers are polled every 10 s.
-
-// An exporter that appears on the page.
-struct Reporter {
-  std::string url, program, host;
-  std::vector<Report> reports;  // Never empty.
-  Machines machines = {};
-  MachineList declared_machines = {};
-  std::vector<Unmatched> unmatched = {};
-};
 
 // One line of the page.
 struct ServiceEntry {
@@ -91,15 +85,21 @@ std::vector<Reporter> ReportersOf(std::vector<Report> own, const std::vector<Pee
   Machines machines = MachinesOf(own);
   reporters.push_back({"./", exporter.program, HostName(), std::move(own), std::move(machines), DeclaredMachines(),
                        exporter.unmatched});
+  reporters.at(0).responded_unix_seconds = now.unix_seconds;
   std::set<std::string> ids = {ProcessId()};
   for (auto& peer : peers) {
     const PeerReports* last = peer.response.get();
+    if (last != nullptr && last->id == ProcessId()) reporters.at(0).address = HostOfUrl(peer.url);
     if (last != nullptr && !last->id.empty() && !ids.insert(last->id).second) continue;
     const bool fresh =
         last != nullptr && peer.error.empty() && now.unix_seconds - peer.responded_unix_seconds < kFreshSeconds;
-    reporters.push_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports, last->machines,
-                                         last->declared_machines, last->unmatched}
-                              : UnresponsivePeer(peer, now));
+    Reporter& reporter =
+        reporters.emplace_back(fresh ? Reporter{peer.url + "/", last->program, last->host, last->reports,
+                                                last->machines, last->declared_machines, last->unmatched}
+                                     : UnresponsivePeer(peer, now));
+    reporter.address = HostOfUrl(peer.url);
+    reporter.responds = fresh;
+    reporter.responded_unix_seconds = peer.responded_unix_seconds;
   }
   for (Reporter& reporter : reporters) {
     std::ranges::for_each(reporter.reports, DoubtForecastsDuringOutage);
@@ -153,36 +153,71 @@ ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
   return card;
 }
 
-// The card of a service, with a link to the status page of its exporter.
-std::string ProblemHtml(const ServiceEntry& entry, const std::string& heading) {
-  ReportCard card = entry.report.now;
+// A card at the top of the page.
+struct Problem {
+  ReportCard card;
+  const Reporter* reporter = nullptr;  // Null for the failure of a site or link.
+};
+
+// The failure of a site or link comes after the outages that it does not explain, and before all other problems.
+std::vector<Problem> ProblemsOf(const std::vector<ServiceEntry>& entries, const std::vector<ReportCard>& site_cards) {
+  std::vector<Problem> problems;
+  std::set<std::string_view> titles;  // The exporters of two sites may report the same problem.
+  for (auto& [report, reporter] : entries)
+    if (HasProblem(report) && titles.insert(report.now.title).second) problems.push_back({report.now, &reporter});
+  auto position = std::ranges::find_if(problems, [](auto& problem) { return problem.card.grade != Grade::kDown; });
+  for (const ReportCard& card : site_cards) position = problems.insert(position, {card}) + 1;
+  return problems;
+}
+
+// The card of a service has a link to the status page of its exporter.
+std::string ProblemHtml(Problem problem, const std::string& heading) {
+  auto& [card, reporter] = problem;
   if (!card.runbook.empty() && Runbook(card.runbook).empty()) {  // A later version has added that runbook.
     card.rows.emplace_back("Runbook", card.runbook);
     card.runbook.clear();
   }
-  const std::string link = "<a class=go href=\"" + EscapeHtml(entry.reporter.url) + "\">Status page of " +
-                           TextHtml(entry.reporter.program) + "</a>\n";
+  if (reporter == nullptr) return CardHtml(card, heading);
+  const std::string link =
+      "<a class=go href=\"" + EscapeHtml(reporter->url) + "\">Status page of " + TextHtml(reporter->program) + "</a>\n";
   return CardHtml(card, heading, link);
 }
 
-std::string ProblemsHtml(const std::vector<ServiceEntry>& entries) {
+std::string ProblemsHtml(const std::vector<Problem>& problems) {
   std::string html;
-  std::set<std::string_view> titles;  // The exporters of two sites may report the same problem.
-  for (auto& entry : entries) {
-    const bool is_new = HasProblem(entry.report) && titles.insert(entry.report.now.title).second;
-    if (is_new && titles.size() <= kCardsShown) html += ProblemHtml(entry, html.empty() ? "h1" : "h2");
-  }
-  if (titles.size() > kCardsShown)
-    html += Tag("p", absl::StrFormat("The table below has %d more.", titles.size() - kCardsShown));
+  std::size_t services = 0;
+  for (const Problem& problem : problems)
+    if (problem.reporter == nullptr || ++services <= kCardsShown)
+      html += ProblemHtml(problem, html.empty() ? "h1" : "h2");
+  if (services > kCardsShown) html += Tag("p", absl::StrFormat("The table below has %d more.", services - kCardsShown));
   return html;
 }
 
+// Begins a row of a table.
+std::string ExporterCellHtml(const Reporter& reporter) {
+  return "<tr><th scope=row><a href=\"" + EscapeHtml(reporter.url) + "\">" + TextHtml(reporter.program) + "</a>" +
+         (reporter.host.empty() ? "" : " " + Tag("small", reporter.host)) + "</th>";
+}
+
+// Lists the reports that the failure of a site or link explains.
+std::string DetailsHtml(const std::vector<ServiceEntry>& details) {
+  if (details.empty()) return "";
+  std::vector<HtmlItem> rows;
+  for (auto& [report, reporter] : details) {
+    std::vector<std::string> reasons;
+    for (auto& [heading, text] : report.now.rows) reasons.push_back(heading == "Why" ? text : heading + ": " + text);
+    const ReportCell state{.text = report.now.title, .small = Join(reasons, " ")};
+    rows.push_back({ExporterCellHtml(reporter) + CellHtml(state, "", 1) + "</tr>\n"});
+  }
+  return "<section><h2>Details</h2>" +
+         ItemsHtml(std::move(rows), "more details", TableBegin({"Exporter", "Status"}), kTableEnd) + "</section>\n";
+}
+
 std::string ServicesHtml(const std::vector<ServiceEntry>& entries) {
+  if (entries.empty()) return "";
   std::vector<HtmlItem> rows;
   for (auto& [report, reporter] : entries) {
-    rows.push_back({"<tr><th scope=row><a href=\"" + EscapeHtml(reporter.url) + "\">" + TextHtml(reporter.program) +
-                        "</a>" + (reporter.host.empty() ? "" : " " + Tag("small", reporter.host)) + "</th>" +
-                        CellHtml({report.now.title, HasProblem(report)}, "", 1) +
+    rows.push_back({ExporterCellHtml(reporter) + CellHtml({report.now.title, HasProblem(report)}, "", 1) +
                         CellHtml({report.next.title, !WouldSurvive(report)}, "", 1) + "</tr>\n",
                     HasProblem(report) || !WouldSurvive(report)});
   }
@@ -345,13 +380,17 @@ std::string CombinedForecastsHtml(const std::vector<Reporter>& reporters) {
 
 std::string ServicePage(std::vector<Report> own, const std::vector<PeerState>& peers, const ExporterState& exporter,
                         bool paused, const Now& now) {
-  const std::vector<Reporter> reporters = ReportersOf(std::move(own), peers, exporter, now);
-  const std::vector<ServiceEntry> entries = EntriesBySeverity(reporters);
-  const bool has_problem = HasProblem(entries.at(0).report);
-  const ReportCard headline = has_problem ? entries.at(0).report.now : NoProblemCard(reporters);
-  return LivePageHead(headline, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
+  std::vector<Reporter> reporters = ReportersOf(std::move(own), peers, exporter, now);
+  const SiteSummary sites = SummarizeSites(reporters);
+  std::vector<ServiceEntry> entries;
+  std::vector<ServiceEntry> details;
+  for (const ServiceEntry& entry : EntriesBySeverity(reporters))
+    (sites.details.contains(&entry.report) ? details : entries).push_back(entry);
+  std::vector<Problem> problems = ProblemsOf(entries, sites.cards);
+  if (problems.empty()) problems.push_back({NoProblemCard(reporters)});
+  return LivePageHead(problems.at(0).card, paused) + "<body>\n<header><b>Service overview</b><span>UTC " +
          TimeHtml(now.unix_seconds, now) + "</span><a href=\"./\">" + TextHtml(exporter.program) + "</a>" +
-         PauseLink(paused) + "</header>\n<main>\n" + (has_problem ? ProblemsHtml(entries) : CardHtml(headline, "h1")) +
+         PauseLink(paused) + "</header>\n<main>\n" + ProblemsHtml(problems) + DetailsHtml(details) +
          MapHtml(reporters) + ServicesHtml(entries) + CombinedForecastsHtml(reporters) +
          "</main>\n<footer><a href=\"runbooks/\">Runbooks</a><span>All times are UTC.</span></footer>\n" + PageEnd();
 }
