@@ -1,10 +1,12 @@
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <tuple>
 
 #include "common/pages/report_parts.h"
 #include "common/pages/service_page.h"
+#include "common/pages/site_failure.h"
 #include "common/text/quantity.h"
 #include "common/verdict/words.h"
 
@@ -97,15 +99,15 @@ std::vector<HtmlItem> ServerLines(MappedList servers) {
   return lines;
 }
 
-std::string LossWords(After worst, std::optional<double> seconds) {
+std::string LossWords(After after, std::optional<double> seconds, bool of_databases) {
   const std::string time = seconds > 0 ? " up to " + RoundedInWords(*seconds) : "";
-  switch (worst) {
+  switch (after) {
     case After::kWorks:
       return time.empty() ? "no impact" : "a stall of" + time;
     case After::kTakesOver:
       return time.empty() ? "failover" : "failover, down" + time;
     case After::kByHand:
-      return "manual action";
+      return of_databases ? "down until a manual failover" : "manual action";
     case After::kDown:
       return "outage";
     case After::kUnknown:
@@ -114,23 +116,31 @@ std::string LossWords(After worst, std::optional<double> seconds) {
   return "unknown";
 }
 
-// The worst impact, and the services that it concerns.
-std::string LossHtml(const MappedList& losses) {
-  if (losses.empty()) return "";
-  After worst = After::kWorks;
+// One impact, and the services that it concerns.
+std::string ImpactHtml(After after, const MappedList& losses) {
   std::optional<double> seconds;
-  for (const MappedForecast* loss : losses) {
-    worst = std::max(worst, loss->forecast->after);
-    seconds = std::max(seconds, loss->forecast->seconds);
-  }
   std::set<std::string> services;
-  for (const MappedForecast* loss : losses)
-    if (loss->forecast->after == worst && (worst != After::kWorks || loss->forecast->seconds > 0))
-      services.insert(ServiceLabel(*loss->forecast));
-  const bool bad = worst > After::kTakesOver;
-  return "<div class=loss>If it fails: " +
-         Tag(bad ? "b class=bad" : "b", (bad ? "\u26a0\ufe0e " : "") + LossWords(worst, seconds)) +
-         (services.empty() ? "" : " " + Tag("small", Joined({services.begin(), services.end()}))) + "</div>\n";
+  bool of_databases = true;
+  for (const MappedForecast* loss : losses) {
+    seconds = std::max(seconds, loss->forecast->seconds);
+    if (loss->forecast->after != after || (after == After::kWorks && !(loss->forecast->seconds > 0))) continue;
+    services.insert(ServiceLabel(*loss->forecast));
+    of_databases = of_databases && IsDatabase(*loss->forecast);
+  }
+  const bool bad = after > After::kTakesOver;
+  return Tag(bad ? "b class=bad" : "b", (bad ? "\u26a0\ufe0e " : "") + LossWords(after, seconds, of_databases)) +
+         (services.empty() ? "" : " " + Tag("small", Joined({services.begin(), services.end()})));
+}
+
+// The worst impact, and each further one that needs an operator. The outage of a site's own cache must not hide that
+// the database stops, too.
+std::string LossHtml(const MappedList& losses) {
+  std::set<After, std::greater<>> impacts;
+  for (const MappedForecast* loss : losses) impacts.insert(loss->forecast->after);
+  std::string html;
+  for (const After after : impacts)
+    if (html.empty() || after > After::kTakesOver) html += (html.empty() ? "" : "; ") + ImpactHtml(after, losses);
+  return html.empty() ? "" : "<div class=loss>If it fails: " + html + "</div>\n";
 }
 
 HtmlItem BoxHtml(const std::string& name, const MachineBox& box) {

@@ -92,8 +92,18 @@ TEST(ServiceMap, SaysInWordsWhatHasFailedAndPromisesNoTimeForManualAction) {
   const std::string page = world.Page("incident");
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("orders-2</span> <span>standby, not healthy"));
   EXPECT_THAT(BoxOf(page, "db2"), HasSubstr("&lt;b&gt;"));
-  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("manual action"));
+  EXPECT_THAT(BoxOf(page, "db1"), HasSubstr("down until a manual failover"));
   EXPECT_THAT(BoxOf(page, "db1"), Not(HasSubstr("50 s")));
+}
+
+TEST(ServiceMap, AnOutageDoesNotHideAFailoverThatNeedsAnOperator) {
+  World world;
+  for (Forecast& forecast : world.redis.reports.front().forecasts) forecast.after = After::kDown;
+  world.postgres.reports.front().forecasts.at(1).after = After::kByHand;
+  const std::string page = world.Page("two-impacts");
+  EXPECT_THAT(BoxOf(page, "db1"), testing::ContainsRegex("outage</b> <small>redis cache0</small>; .*down until a "
+                                                         "manual failover</b> <small>postgres orders</small>"));
+  EXPECT_THAT(BoxOf(page, "db3"), HasSubstr("outage</b> <small>redis cache0</small></div>"));
 }
 
 TEST(ServiceMap, DoesNotLookSaferWhileAServiceIsDown) {
