@@ -230,7 +230,7 @@ Result RunStatus(const CommandLine& command) {
                                {"next", CardJson(service.next)}});
   }
   if (command.Has("json")) return Print(ResultJson(result, snapshot.gaps, {{"services", items}}), result);
-  return Print(StatusText(snapshot.services), result);
+  return Print(StatusWithSitesText(snapshot), result);
 }
 
 Result RunWhatIf(const CommandLine& command) {

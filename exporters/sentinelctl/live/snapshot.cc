@@ -7,6 +7,7 @@
 #include <thread>
 #include <tuple>
 
+#include "common/endpoint/host_port.h"
 #include "common/system/errors.h"
 
 namespace sentinelctl {
@@ -30,6 +31,23 @@ bool MayHaveUndiscoveredServers(const std::string& program, const Report& report
   return discovers && (report.now.grade == Grade::kUnknown || report.forecasts.empty());
 }
 
+Reporter ReporterAt(const std::string& url, const PeerReports& response) {
+  return {.url = url,
+          .program = response.program,
+          .host = response.host,
+          .reports = response.reports,
+          .declared_machines = response.declared_machines,
+          .address = HostOfUrl(url.find("://") == url.npos ? "http://" + url : url),
+          .responded_unix_seconds = Now::Read().unix_seconds};
+}
+
+Reporter SilentReporterAt(const std::string& url) {
+  Reporter reporter = ReporterAt(url, {});
+  reporter.responds = false;
+  reporter.responded_unix_seconds = 0;
+  return reporter;
+}
+
 }  // namespace
 
 std::vector<ExporterAddress> LocalExporters() {
@@ -43,6 +61,7 @@ std::vector<ExporterAddress> LocalExporters() {
 }
 
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
+  snapshot.reporters.push_back(ReporterAt(url, reports));
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
   snapshot.machine_lists.push_back(std::move(reports.declared_machines));
   std::ranges::move(reports.peer_forecasts, std::back_inserter(snapshot.peer_forecasts));
@@ -85,7 +104,9 @@ Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>&
   for (std::size_t i = 0; i < exporters.size(); ++i) {
     const auto& [url, required] = exporters[i];
     if (!bodies[i].ok()) {
-      if (required || !IsRefused(bodies[i].status())) snapshot.gaps.emplace_back(bodies[i].status().message());
+      if (!required && IsRefused(bodies[i].status())) continue;
+      snapshot.gaps.emplace_back(bodies[i].status().message());
+      snapshot.reporters.push_back(SilentReporterAt(url));
     } else if (auto reports = ReadReportJson(*bodies[i]); reports.ok()) {
       AddReports(url, *std::move(reports), snapshot);
     } else {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "common/pages/peer_reports.h"
+#include "common/pages/reporter.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/prometheus.h"
 
@@ -28,6 +28,7 @@ struct Snapshot {
   std::vector<Unmatched> unmatched = {};
   std::vector<Forecast> peer_forecasts = {};  // As in PeerReports.
   std::set<std::string> silent_peers = {};
+  std::vector<Reporter> reporters = {};  // The queried exporters. One that does not respond has no reports.
 };
 
 struct ExporterAddress {

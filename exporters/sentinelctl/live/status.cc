@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/forecast/next_failure.h"
+#include "common/pages/site_summary.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -45,6 +46,11 @@ std::string CardRowsText(const ReportCard& card) {
   return text;
 }
 
+std::string CardText(const ReportCard& card) {
+  const std::string line = MarkOf(card.grade).second + card.title + (card.lead.empty() ? "" : ". " + card.lead) + "\n";
+  return card.grade == Grade::kGood ? line : line + CardRowsText(card);
+}
+
 std::string SurvivalText(const Report& service) {
   const std::string title = kIndent + service.next.title + "\n";
   if (!WouldSurvive(service)) return title + (service.now.grade == Grade::kGood ? CardRowsText(service.next) : "");
@@ -59,13 +65,26 @@ std::string StatusText(std::vector<Report> services) {
   std::stable_sort(services.begin(), services.end(),
                    [](auto& a, auto& b) { return MarkOf(a.now.grade) > MarkOf(b.now.grade); });
   std::string text;
-  for (const Report& service : services) {
-    const ReportCard& now = service.now;
-    text += MarkOf(now.grade).second + now.title + (now.lead.empty() ? "" : ". " + now.lead) + "\n";
-    if (now.grade != Grade::kGood) text += CardRowsText(now);
-    text += SurvivalText(service);
-  }
+  for (const Report& service : services) text += CardText(service.now) + SurvivalText(service);
   return text;
+}
+
+std::string StatusWithSitesText(Snapshot snapshot) {
+  const SiteSummary sites = SummarizeSites(snapshot.reporters);
+  std::vector<Report> outages;
+  std::vector<Report> others;
+  std::string details;
+  for (const Reporter& reporter : snapshot.reporters)
+    for (const Report& report : reporter.reports) {
+      if (sites.details.contains(&report))
+        details += "detail   " + report.now.title + "\n" + CardRowsText(report.now);
+      else
+        (report.now.grade == Grade::kDown ? outages : others).push_back(report);
+    }
+  if (!snapshot.unmatched.empty()) others.push_back(UnmatchedReport(snapshot.unmatched));
+  std::string text = StatusText(std::move(outages));
+  for (const ReportCard& card : sites.cards) text += CardText(card);
+  return text + details + StatusText(std::move(others));
 }
 
 Result ResultOf(const Report& service) {

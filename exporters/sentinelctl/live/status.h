@@ -4,11 +4,14 @@
 
 #include "common/verdict/report.h"
 #include "exporters/sentinelctl/command.h"
+#include "exporters/sentinelctl/live/snapshot.h"
 
 namespace sentinelctl {
 
 // Summarizes the status pages for a terminal. Services that need attention come first, with reasons and runbook.
 std::string StatusText(std::vector<Report> services);
+// The same, but as on /service, the failure of a site or link stands in for the services that it explains.
+std::string StatusWithSitesText(Snapshot snapshot);
 
 // Yes if the service is healthy and would survive the next failure.
 Result ResultOf(const Report& service);

@@ -1,5 +1,6 @@
 #include "exporters/sentinelctl/live/status.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "common/forecast/next_failure.h"
@@ -48,6 +49,26 @@ TEST(Status, UnknownSurvivalIsUnknownAndHasAReason) {
   partly.forecasts = {{"redis", "a", "machine", "a", After::kUnknown, "No quorum is known."}};
   EXPECT_EQ(ResultOf(partly), Result::kUnknown);
   EXPECT_TRUE(StatusText({partly}).ends_with("If a fails: No quorum is known.\n"));
+}
+
+constexpr char kLeaderSilent[] = R"({"program":"postgres-ha-exporter","reports":[{
+  "now":{"grade":"down","title":"PostgreSQL shop is down","rows":[["Do now","Promote pg2."]]},"failed_machines":["db1"],
+  "plugs":[{"service":"postgres","scope":"shop","gone":"pg1","machine":"db1","site":"home","role":"leader","healthy":false},
+           {"service":"postgres","scope":"shop","gone":"pg2","machine":"db2","site":"cloud","role":"standby","healthy":true}]}]})";
+constexpr char kSiteServes[] = R"({"program":"site-probe-exporter","reports":[{
+  "now":{"grade":"good","title":"shop.test is up"},
+  "plugs":[{"service":"site","scope":"all","by":"site","gone":"home","active_part":"home","healthy":true}]}]})";
+
+TEST(Status, NamesABrokenLinkInsteadOfTheDatabaseBehindIt) {
+  Snapshot snapshot;
+  AddReports("db2:10061", ReadReportJson(kLeaderSilent).value(), snapshot);
+  EXPECT_EQ(StatusWithSitesText(snapshot), StatusText(snapshot.services));
+  AddReports("db2:10065", ReadReportJson(kSiteServes).value(), snapshot);
+  const std::string text = StatusWithSitesText(snapshot);
+  EXPECT_THAT(text, testing::StartsWith("WARN     The link to site home is down. That site still serves its users"));
+  EXPECT_THAT(text, testing::EndsWith("detail   The state of postgres shop cannot be seen from here\n"
+                                      "ok       shop.test is up\n"));
+  EXPECT_THAT(text, testing::Not(testing::HasSubstr("Promote pg2")));
 }
 
 TEST(Status, PrintsNoEscapeCodeOfAQuotedMessage) {
