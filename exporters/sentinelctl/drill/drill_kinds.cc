@@ -94,7 +94,7 @@ DrillKind SiteFailover() {
   const std::string lost = MostLost(kDatabases) + " or max(" + Selector("ha_service_up", kDatabases) + " == 1) * 0";
   return {"site-failover",
           "Disconnect the preferred site, as in step 5 of test-2-site-failover.md",
-          "Reconnect the site, as in step 7",
+          "Check that no standby has replaced a leader of that site, then reconnect it, as in step 7",
           "",
           "",
           "SiteDown|SiteFailoverAwaited",
@@ -129,7 +129,7 @@ DrillKind BackupRestore() {
 DrillKind DnsAutonomy() {
   return {"dns-autonomy",
           "Stop everything else, then all Pi-holes but one, as in steps 4 to 6 of test-4-dns-autonomy.md",
-          "Start everything again, as in step 7",
+          "Check that no other site was promoted meanwhile, then start everything again, as in step 7",
           "",
           "",
           "(Postgres|Redis|Site|Backup).+|Piholes?Down",

@@ -9,7 +9,7 @@ namespace {
 
 // The evidence of quick_reboot has its own remedy.
 const std::map<std::string_view, const char*> kRemedies = {
-    {"automatic_failover", "Switch over to a replica first, or plan for the downtime."},
+    {"automatic_failover", "Plan for the downtime."},
     {"candidate", "Make a successor ready first, or plan for the downtime."},
     {"candidate_address", "Correct that server's entry in HAProxy."},
     {"candidate_path", "Correct HAProxy's health check."},
@@ -27,7 +27,7 @@ const std::map<std::string_view, const char*> kRemedies = {
     {"route_serves", "Repair that address first."},
     {"sentinel_quorum", "To avoid that, fix the cause, and keep a majority of Sentinels elsewhere."},
     {"service_up", "Restore the service first: sentinelctl status has the cause."},
-    {"standby_serves", "Restore the other site first."},
+    {"standby_serves", "Find out why the other site is down. A former leader there must stay stopped."},
     {"store_quorum", "Restore or add members of the store elsewhere."},
     {"successor_alike", "Remove that difference first."},
     {"upstream_remains", "Give the remaining Pi-holes an upstream elsewhere."},

@@ -177,11 +177,12 @@ void RequireNoActiveRole(Forecast& forecast) {
   if (forecast.active_part.empty() && forecast.after != After::kTakesOver) return;
   const std::string evidence =
       (forecast.active_part.empty() ? forecast.gone : forecast.active_part) + " has the active role.";
-  const std::string remedy =
-      forecast.switchover.empty() ? "Switch over first." : std::string(kBeforeCommand) + forecast.switchover;
-  forecast.preconditions.push_back({kNoActiveRole, false, evidence, std::nullopt, remedy});
-  // If no successor is ready, its reason matters more, because the switchover would fail for it too.
-  if (forecast.after > After::kTakesOver) return;
+  const std::string remedy = forecast.switchover.empty() ? "Switch over first, once the service is ready for it."
+                                                         : std::string(kBeforeCommand) + forecast.switchover;
+  // If no successor is known to be ready, its reason matters more, and a switchover could end in an outage.
+  const bool successor_is_ready = forecast.after <= After::kTakesOver;
+  forecast.preconditions.push_back({kNoActiveRole, false, evidence, std::nullopt, successor_is_ready ? remedy : ""});
+  if (!successor_is_ready) return;
   forecast.why = evidence;
   forecast.remedy = remedy;
 }

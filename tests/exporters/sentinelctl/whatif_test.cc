@@ -224,6 +224,9 @@ TEST(WhatIf, PlannedWorkNeedsAMachineWithoutAnActiveRole) {
   EXPECT_EQ(ResultOf(planned(Failover("machine", "db1"), "")), Result::kNo);  // From Prometheus or an older exporter.
   EXPECT_EQ(ResultOf(planned(Make("machine", "db1", "unknown"), "pg1")), Result::kNo);
   EXPECT_EQ(ForecastDetails(planned(Make("machine", "db1", "by_hand"), "pg1")), "Why.");
+  for (const char* after : {"by_hand", "unknown", "down"})
+    EXPECT_THAT(Checklists({planned(Make("machine", "db1", after), "pg1")}, 100),
+                testing::Not(HasSubstr("patronictl")));
 }
 
 TEST(WhatIf, PromisesUsersNoShortOutageIfADatabaseNeedsManualAction) {
