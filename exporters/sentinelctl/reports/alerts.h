@@ -21,7 +21,11 @@ struct Alert {
   bool ongoing = false;
   std::string summary = {};  // Empty if the rule is not available.
   Labels labels = {};
+  bool outlasts_cause = false;  // It still fires, but the exporters no longer report what it rested on.
 };
+
+// In a summary, this comes between the alert's own sentence and the findings from the time when it began.
+inline constexpr char kBeforeFindings[] = "; at that time: ";
 
 // Returns the cluster, site or other thing that an alert or a series concerns, or "" if it names none.
 std::string SubjectIn(const Labels& labels);

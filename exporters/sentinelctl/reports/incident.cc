@@ -108,6 +108,8 @@ std::vector<Outage> OutagesAround(const Outage& first, const std::vector<Outage>
 }
 
 bool IsAlertOf(const Alert& alert, const Outage& outage) {
+  // A link that breaks often takes a resolver or a standby site along, whose outage must not hide it.
+  if (alert.name == "SiteLinkDown" && !IsMajor(outage)) return false;
   const auto component = alert.labels.find("component");
   const bool same_component = component == alert.labels.end() || outage.service.starts_with(component->second);
   return same_component && alert.begin >= outage.start - 60 && alert.begin <= outage.end + kAlertDelaySeconds;
@@ -197,6 +199,8 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   if (!latest.ok() && !absl::IsFailedPrecondition(latest.status())) return latest.status();
   for (const Outage& outage : latest.value_or(std::vector<Outage>()))
     if (outage.ongoing) outages->push_back(outage);
+  const auto behind_link = TakeOutagesBehindLinks(prometheus, now, *outages, *pages);
+  if (!behind_link.ok()) return behind_link.status();
   std::erase_if(*outages, [&](const Outage& outage) { return outage.end < since; });
   std::erase_if(*pages, [&](const Alert& page) { return page.end < since; });
 
@@ -207,6 +211,8 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   }
   incident.reported = now;
   AddEarlierOutages(*outages, incident);
+  for (const Outage& outage : *behind_link)
+    if (outage.start <= incident.End() && outage.end >= incident.Begin()) incident.behind_link.push_back(outage);
   if (const absl::Status status = AddIncidentDetails(prometheus, *outages, incident); !status.ok()) return status;
   incident.partial = prometheus.partial();
   return incident;

@@ -18,6 +18,14 @@ struct TimelineEntry {
   std::string text;
 };
 
+// A site on which nothing responded. The times are those of its outage, in Unix seconds.
+struct LostSite {
+  std::string name;
+  double begin = 0;
+  double end = 0;
+  bool ongoing = false;
+};
+
 // Times are Unix seconds.
 struct Incident {
   std::vector<Outage> outages = {};               // In the order of their start.
@@ -34,6 +42,8 @@ struct Incident {
   bool monitored_now = true;     // Whether Prometheus has current data from any exporter.
   std::string partial = {};      // Why data may be missing, according to Prometheus.
   std::string environment = {};  // Set if Prometheus holds several with services of the same name.
+  std::optional<LostSite> lost_site = {};
+  std::vector<Outage> behind_link = {};  // Apparent outages that only an exporter beyond a broken link saw.
 
   double Begin() const;
   double End() const;
@@ -48,6 +58,20 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
 
 // Adds everything but `outages`, `pages` and `earlier`. `all` are the outages of the surrounding day.
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident);
+
+// Removes and returns the outages of databases that were only hidden by a broken link. Adds that link's alert to
+// `pages` if it is missing there.
+absl::StatusOr<std::vector<Outage>> TakeOutagesBehindLinks(const Prometheus& prometheus, double now,
+                                                           std::vector<Outage>& outages, std::vector<Alert>& pages);
+
+// Sets `lost_site`, and makes it the cause of the outages that followed from it.
+absl::Status AddLostSite(const Prometheus& prometheus, Incident& incident);
+
+// Returns the page on a broken link if the incident consists of that, and otherwise null.
+const Alert* BrokenLinkOf(const Incident& incident);
+
+// Whether the alert concerns a part of a site that is still lost, or whose link is still down.
+bool IsDetailOfSite(const Alert& alert, const Incident& incident);
 
 // Outages this close to each other belong to one incident.
 inline constexpr double kSameIncidentSeconds = 120;

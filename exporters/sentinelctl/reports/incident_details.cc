@@ -59,6 +59,22 @@ absl::Status AddAlerts(const Prometheus& prometheus, const std::vector<Outage>& 
   return absl::OkStatus();
 }
 
+// This alert keeps firing for minutes after a promotion or an automatic failover. To follow it then would create a
+// second leader.
+absl::Status MarkOutdatedPromotions(const Prometheus& prometheus, Incident& incident) {
+  for (std::vector<Alert>* list : {&incident.alerts, &incident.pages})
+    for (Alert& alert : *list) {
+      if (alert.name != "PostgresPromoteByHand" || !alert.ongoing) continue;
+      const auto needed = prometheus.At(
+          incident.reported,
+          R"(ha_cause_info{cause="only_by_hand"} unless on (service, exported_service, scope) ha_service_up == 1)");
+      if (!needed.ok()) return needed.status();
+      alert.outlasts_cause =
+          std::ranges::none_of(*needed, [&](auto& cause) { return cause.Label("scope") == alert.subject; });
+    }
+  return absl::OkStatus();
+}
+
 bool IsAllPiholes(const Outage& outage) { return outage.service == "dns" && outage.scope == "all"; }
 
 // Prefers the causes that were found on the server that failed.
@@ -88,7 +104,7 @@ std::string CausesQuery(const Outage& outage, int seconds) {
   // Findings about failover candidates and about the ports are consequences, not causes.
   constexpr char kCauses[] =
       R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
-      R"(successor_unknown|etcd_not_watched|.+_port_astray"})";
+      R"(successor_unknown|etcd_not_watched|former_leader_site|.+_port_astray"})";
   return absl::StrFormat("%s unless ignoring (level, alert) (%s or %s)", during(kCauses), of_application,
                          during(R"(ha_cause_level_info{cause_level="note"})"));
 }
@@ -192,7 +208,8 @@ absl::Status AddLinks(const Prometheus& prometheus, Incident& incident) {
 
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident) {
   if (const absl::Status status = AddAlerts(prometheus, all, incident); !status.ok()) return status;
-  for (const auto add : {AddCauses, AddUnaffected, AddDnsEvents, AddBackups, AddRemainingRisks, AddLinks})
+  for (const auto add : {MarkOutdatedPromotions, AddCauses, AddLostSite, AddUnaffected, AddDnsEvents, AddBackups,
+                         AddRemainingRisks, AddLinks})
     if (const absl::Status status = add(prometheus, incident); !status.ok()) return status;
   return absl::OkStatus();
 }

@@ -48,6 +48,16 @@ std::optional<double> DemotionSeconds(const Change& change) {
 
 std::string AlertText(const Alert& alert) { return alert.summary.empty() ? AlertName(alert) : alert.summary; }
 
+// The findings describe the time when the alert began, and may name a step that is wrong by now.
+std::string AlertTextWithoutFindings(const Alert& alert) {
+  const std::string text = AlertText(alert);
+  return text.substr(0, text.find(kBeforeFindings));
+}
+
+bool NeedsAction(const Alert& alert, const Incident& incident) {
+  return alert.ongoing && !ReportsPastEvent(alert) && !alert.outlasts_cause && !IsDetailOfSite(alert, incident);
+}
+
 std::string PeriodText(double begin, double end, bool ongoing) {
   if (ongoing) return UtcText(begin, "since %T UTC");
   const bool same_day = UtcText(begin, "%F") == UtcText(end, "%F");
@@ -63,6 +73,11 @@ std::string OngoingText(const std::vector<Outage>& outages) {
 
 // `main` begins with the longest outage.
 std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
+  if (const auto& lost = incident.lost_site)
+    return "Site " + lost->name + UtcText(lost->begin, " was lost on %-d %B %Y");
+  const bool only_link_paged = std::ranges::count(incident.pages, "P0", &Alert::priority) == 0;
+  if (const Alert* link = BrokenLinkOf(incident); link != nullptr && only_link_paged)
+    return "The link to site " + link->subject + UtcText(link->begin, " failed on %-d %B %Y");
   if (main.empty()) {
     const auto most_urgent = std::min_element(incident.pages.begin(), incident.pages.end(),
                                               [](auto& a, auto& b) { return a.priority < b.priority; });
@@ -102,8 +117,8 @@ Line StateOf(const Incident& incident) {
   }
   std::vector<std::string> firing;
   const auto add = [&](const Alert& alert) {
-    const bool listed = std::count(firing.begin(), firing.end(), AlertText(alert)) > 0;
-    if (alert.ongoing && !ReportsPastEvent(alert) && !listed) firing.push_back(AlertText(alert));
+    const std::string text = AlertTextWithoutFindings(alert);
+    if (NeedsAction(alert, incident) && std::ranges::count(firing, text) == 0) firing.push_back(text);
   };
   for (const Alert& page : incident.pages) add(page);
   for (const Alert& alert : incident.alerts)
@@ -153,21 +168,35 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
   const auto add_list = [&](const std::string& lead, const std::vector<std::string>& names) {
     if (!names.empty()) lines.push_back({lead + Joined(names) + "."});
   };
+  if (const auto& lost = incident.lost_site)
+    lines.push_back({"Site " + lost->name + (lost->ongoing ? " has been down " : " was down ") +
+                     PeriodText(lost->begin, lost->end, lost->ongoing) +
+                     ". Neither its public address nor its database servers responded."});
   for (const Outage& outage : main) lines.push_back({OutageText(outage, main)});
   for (const Alert& page : incident.pages)
     lines.push_back({AlertText(page) + ". Alert " + page.name + (page.ongoing ? " has fired " : " fired ") +
                      PeriodText(page.begin, page.end, page.ongoing) + ", " + RoundedInWords(page.end - page.begin) +
                      "."});
   std::set<std::string> part_names;
-  for (const Outage& outage : parts) part_names.insert(outage.Name());
+  std::set<std::string> lost_names;
+  for (const Outage& outage : parts) {
+    const bool is_lost_site =
+        incident.lost_site && outage.service == "site" && outage.scope == incident.lost_site->name;
+    if (!is_lost_site) (outage.lost_with_site ? lost_names : part_names).insert(outage.Name());
+  }
+  std::set<std::string> hidden_names;
+  for (const Outage& outage : incident.behind_link) hidden_names.insert(outage.Name());
+  add_list("Down with that site: ", {lost_names.begin(), lost_names.end()});
+  add_list("Not visible beyond the link, which is no outage: ", {hidden_names.begin(), hidden_names.end()});
   add_list("Also down: ", {part_names.begin(), part_names.end()});
   for (const std::string& backup : incident.backups) lines.push_back({backup + "."});
   for (const Outage& outage : incident.earlier)
     lines.push_back(
         {outage.Name() + " was already down, " + PeriodText(outage.start, outage.end, outage.ongoing) + "."});
   if (main.empty())
-    lines.push_back(
-        {std::string(incident.earlier.empty() ? "No" : "No other") + " service was down, and no data loss is known."});
+    lines.push_back({std::string(incident.earlier.empty() ? "No" : "No other") +
+                     (hidden_names.empty() ? " service was down" : " service is known to have been down") +
+                     ", and no data loss is known."});
   add_list("Unaffected: ", incident.unaffected);
   add_list("Unknown: ", UnknownFacts(main));
   if (incident.alerts.empty() && incident.pages.empty()) lines.push_back({"Prometheus has no record of an alert."});
@@ -189,21 +218,42 @@ Span RunbookLink(const Incident& incident, const std::string& prefix, const std:
   return {prefix + alert, incident.runbooks_url.empty() ? "" : incident.runbooks_url + "runbooks/" + alert + ".md"};
 }
 
+// Returns the steps that the failure of a site or link calls for, beyond following the runbooks of its alerts.
+std::vector<Line> SiteSteps(const Incident& incident) {
+  if (const Alert* link = BrokenLinkOf(incident); link != nullptr && link->ongoing)
+    return {{"Do not promote a standby: site " + link->subject + " still serves its users."}};
+  if (!incident.lost_site || !incident.lost_site->ongoing) return {};
+  const std::string& site = incident.lost_site->name;
+  const auto needs_promotion = [&](auto& alert) {
+    return alert.name == "PostgresPromoteByHand" && NeedsAction(alert, incident);
+  };
+  if (std::ranges::any_of(incident.alerts, needs_promotion))
+    return {{"Before any promotion, confirm that the leader on site " + site +
+             " is off. Use its console, the provider or a person on site, and not the link."}};
+  const auto has_new_leader = [](auto& outage) { return outage.service == "postgres" && !outage.change.to.empty(); };
+  if (std::ranges::none_of(incident.outages, has_new_leader)) return {};
+  return {
+      {"If site " + site + " has a Patroni cluster of its own, keep its Patroni stopped, and so its whole project. ",
+       "Make that site a standby first: follow the ", RunbookLink(incident, "runbook ", "procedures/site-lost"), "."}};
+}
+
 std::vector<Line> NextSteps(const Incident& incident) {
   std::vector<Alert> alerts = incident.pages;
   alerts.insert(alerts.end(), incident.alerts.begin(), incident.alerts.end());
   std::stable_sort(alerts.begin(), alerts.end(), [](auto& a, auto& b) { return a.priority < b.priority; });
-  std::vector<Line> steps;
+  std::vector<Line> steps = SiteSteps(incident);
   std::set<std::string> listed;
   for (const Alert& alert : alerts)
-    if (alert.ongoing && !ReportsPastEvent(alert) && listed.insert(AlertText(alert)).second)
-      steps.push_back({AlertText(alert) + UtcText(alert.begin, " (since %T UTC): follow the "),
+    if (NeedsAction(alert, incident) && listed.insert(AlertTextWithoutFindings(alert)).second)
+      steps.push_back({AlertTextWithoutFindings(alert) + UtcText(alert.begin, " (since %T UTC): follow the "),
                        RunbookLink(incident, "runbook ", alert.name), "."});
   for (const Outage& outage : incident.outages)
     if (const std::string advice = LostWritesAdvice(outage); !advice.empty()) steps.push_back({advice});
   if (const std::string down = OngoingText(incident.earlier); !down.empty())
     steps.push_back({"Still down from an earlier incident: " + down + "."});
   for (const std::string& risk : incident.remaining_risks) steps.push_back({risk + "."});
+  if (const std::string down = OngoingText(incident.outages); steps.empty() && !down.empty())
+    steps.push_back({"Still down: " + down + ". The status page has the cause."});
   if (steps.empty()) steps.push_back({"Monitoring shows nothing that needs action."});
   return steps;
 }
@@ -278,8 +328,10 @@ Document ReportOf(const Incident& incident) {
   // The text covers the services, longest outage first. Their parts appear only in a list and in the table.
   std::vector<Outage> main;
   std::vector<Outage> parts;
-  for (const Outage& outage : incident.outages)
-    (IsWholeService(outage.service, outage.scope) || outage.service == "postgres_rw" ? main : parts).push_back(outage);
+  for (const Outage& outage : incident.outages) {
+    const bool is_service = IsWholeService(outage.service, outage.scope) || outage.service == "postgres_rw";
+    (is_service && !outage.lost_with_site ? main : parts).push_back(outage);
+  }
   if (main.empty()) main.swap(parts);
   std::stable_sort(main.begin(), main.end(), [](auto& a, auto& b) { return a.Seconds() > b.Seconds(); });
 

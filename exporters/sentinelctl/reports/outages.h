@@ -41,6 +41,7 @@ struct Outage {
   bool only_filtering = false;  // For DNS: names were resolved throughout, but not blocked.
   Change change = {};
   std::vector<std::string> causes = {};  // "pg1: the disk is full"
+  bool lost_with_site = false;           // All servers of the service are on a site that was lost.
 
   std::string Name() const { return ServiceName(service, scope); }
   double Seconds() const { return mid_seconds.value_or(low_seconds); }  // The best estimate.

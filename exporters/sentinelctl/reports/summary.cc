@@ -41,6 +41,7 @@ constexpr PlainSummary kSummariesWithoutAge[] = {
     {"RedisSplitBrain", "two masters accepted writes at the same time"},
     {"RedisWriteRouteDown", "clients cannot reach the master"},
     {"SiteDown", "the site is down"},
+    {"SiteLinkDown", "the link to this site is down, and the site still serves its users"},
     {"SiteMetricsStale", "{{$labels.site}}: no metrics arrive"}};
 
 // For the summaries that have no plain beginning. The first row that fits an alert applies.
@@ -67,6 +68,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PostgresFailover", "{{$labels.to}} took over from {{$labels.from}} ({{$labels.kind}})"},
     {"PostgresFailoverPaused", "Patroni is paused"},
     {"PostgresNoFailoverCandidate", "no standby can be promoted"},
+    {"PostgresPromoteByHand", "no member is known to accept writes, and there is no automatic failover"},
     {"PostgresSiteWithoutStandby", "no member on site {{$labels.target_site}} follows the leader"},
     {"PostgresSlotRetention", "slot {{$labels.slot}} is lost", ValueSign::kZero},
     {"PostgresSlotRetention", "slot {{$labels.slot}} holds back {{$value | humanize1024}}B of WAL",
@@ -157,7 +159,7 @@ std::string SummaryOf(const Alert& alert, std::string_view summary, std::optiona
   const std::string headline = Headline(alert, summary, value);
   if (headline.empty()) return "";
   const std::vector<std::string> findings = FindingsOf(alert, query);
-  return findings.empty() ? headline : headline + "; at that time: " + Join(findings, "; ");
+  return findings.empty() ? headline : headline + kBeforeFindings + Join(findings, "; ");
 }
 
 }  // namespace sentinelctl

@@ -161,6 +161,20 @@ TEST(Incident, IncludesAPageWithoutAnOutage) {
   EXPECT_THAT(text, HasSubstr("No service was down, and no data loss is known."));
 }
 
+TEST(Incident, NextStepsLeaveTheFindingsOfAnAlertToTheTimeline) {
+  const Alert page{"PostgresNoLeader",
+                   "P0",
+                   "orders",
+                   kStart,
+                   kStart + 60,
+                   true,
+                   std::string("orders: no writable member") + kBeforeFindings + "pg2: it can be promoted"};
+  const std::string text = MarkdownOf({OutagesIn(Failover("a:1", 27.4)), {page}});
+  EXPECT_THAT(text, HasSubstr("- orders: no writable member (since 03:06:02 UTC): follow the runbook"));
+  EXPECT_GT(text.find("it can be promoted"), text.find("Timeline"));
+  EXPECT_THAT(text, HasSubstr("it can be promoted"));
+}
+
 TEST(Incident, UsesTheExporterWithTheLowestUpperBound) {
   auto all = Failover("a:1", 90);
   for (auto& series : Failover("b:1", 27.4)) all.push_back(series);
@@ -218,6 +232,7 @@ TEST(Incident, ReportsAnOngoingOutage) {
       HasSubstr("# PostgreSQL orders: writes were unavailable since 03:07:02 UTC on 24 December 2025\n\n**The incident "
                 "is ongoing.** Still down: PostgreSQL orders (since 03:07:02 UTC).\n"));
   EXPECT_THAT(text, HasSubstr("40 s so far."));
+  EXPECT_THAT(text, Not(HasSubstr("nothing that needs action")));
   // Another exporter sees the service up, so clients are served.
   all.push_back(Of("ha_service_up", 1, {}, "b:1"));
   EXPECT_EQ(OutagesIn(all).size(), 1u);
