@@ -496,10 +496,10 @@ groups:
             {{ if printf "site_check_up{target_site=%q,check='provider',namespace=%q,env=%q,environment=%q,team=%q} == 1 and
             on (target_site) site:active:fresh{namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
             $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
-            $labels.team | query }}The site still passes the DNS provider's check, so the provider will not fail over. Fail
-            over manually. {{ end }}Users were sent to this site when it stopped serving the public name. If another site is
-            up, the DNS provider should fail over, and users follow as their caches expire. The alert lasts until this site
-            is up again. Check that DNS moves the users, and that the database accepts writes.
+            $labels.team | query }}The site still passes the DNS provider's check, so the provider will not fail over. The
+            runbook says when to move DNS manually. {{ end }}Users were sent to this site when it stopped serving the public
+            name. If another site is up, the DNS provider should fail over, and users follow as their caches expire. The
+            alert lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDown.md{{ end }}
           dashboard_url: >-
@@ -773,7 +773,7 @@ groups:
             {{ first . | label "is" }}){{ end }}
           description: >-
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
-            or checks something else. Fail over manually.
+            or checks something else. The runbook says when to move DNS manually.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverOverdue.md{{ end }}
           dashboard_url: >-
@@ -1096,8 +1096,8 @@ groups:
         annotations:
           summary: "{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider"
           description: >-
-            The provider will not remove this site from DNS, or will send users back to it too early. Fail over manually if
-            users are sent there, and let the provider check the URL that users need.
+            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
+            to move DNS manually. Let the provider check the URL that users need.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
           dashboard_url: >-

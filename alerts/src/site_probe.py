@@ -286,7 +286,7 @@ RULES: list[Rule] = [
         description="""
             {{ if printf "site_check_up{target_site=%q,check='provider'} == 1 and on (target_site) site:active:fresh"
             $labels.target_site | query }}The site still passes the DNS provider's check, so the provider will not fail
-            over. Fail over manually. {{ end }}Users were sent to this site when it stopped serving the public name.
+            over. The runbook says when to move DNS manually. {{ end }}Users were sent to this site when it stopped serving the public name.
             If another site is up, the DNS provider should fail over, and users follow as their caches expire. The alert
             lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.""",
         dashboard=OVERVIEW),
@@ -422,8 +422,8 @@ RULES: list[Rule] = [
             and on () site:up == 1""",
         summary="{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider",
         description="""
-            The provider will not remove this site from DNS, or will send users back to it too early. Fail over manually
-            if users are sent there, and let the provider check the URL that users need.""",
+            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
+            to move DNS manually. Let the provider check the URL that users need.""",
         dashboard=FAILOVER),
 
     alert(
@@ -444,7 +444,7 @@ RULES: list[Rule] = [
             humanizeDuration }} after it should have left""" + PROVIDER_CAUSE,
         description="""
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
-            or checks something else. Fail over manually.""",
+            or checks something else. The runbook says when to move DNS manually.""",
         dashboard=FAILOVER,
         covered_by={"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster": ""}),
 

@@ -706,7 +706,7 @@ SiteFailoverOverdue:
   dashboard: sentinel-failover
   description: >-
     According to its own settings, the provider should have failed over. Its health check is disabled, is inverted, or
-    checks something else. Fail over manually.
+    checks something else. The runbook says when to move DNS manually.
 SiteFailoverUnexpected:
   dashboard: sentinel-failover
   description: >-
@@ -738,8 +738,8 @@ SiteNobodyLooking:
 SiteProviderCheckMisleads:
   dashboard: sentinel-failover
   description: >-
-    The provider will not remove this site from DNS, or will send users back to it too early. Fail over manually if
-    users are sent there, and let the provider check the URL that users need.
+    The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when to
+    move DNS manually. Let the provider check the URL that users need.
 SiteReloadFailed:
   dashboard: sentinel-ha-overview
   description: The exporter keeps running with the old configuration. Its log names file, line and key.

@@ -227,7 +227,8 @@ tests:
             exp_annotations:
               summary: "home: down for 1m 40s (answers with an HTTP status that is not expected), and users are sent there"
               description: >-
-                The site still passes the DNS provider's check, so the provider will not fail over. Fail over manually.
+                The site still passes the DNS provider's check, so the provider will not fail over. The runbook says when
+                to move DNS manually.
                 Users were sent to this site when it stopped serving the public name. If another site is up, the DNS provider
                 should fail over, and users follow as their caches expire. The alert lasts until this site is up again.
                 Check that DNS moves the users, and that the database accepts writes.
