@@ -1193,6 +1193,23 @@ groups:
             and on (namespace, env, environment, team, pg_cluster, member)
               label_replace(postgres_ha_replication_sender_state{state="streaming"} == 1, "member", "$1", "standby", "(.+)")
           )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            (postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90) == 0
+            and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+            unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresSiteWithoutStandby",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
 
       - record: postgres:failed_machine:postgres_no_failover_candidate
         expr: >-
@@ -1380,9 +1397,11 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
             ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            (ha_cause_info{service='postgres',scope=%q,cause=~'refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='postgres',scope=%q,cause_alert='PostgresStandbyMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.pg_cluster $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
+            $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one more.
             Find out which member is missing, and why it does not follow.
@@ -1446,8 +1465,11 @@ groups:
             end }} follows the leader, {{ $value }} expected
           description: >-
             The leader on the other site is up, but no member on this site responds, follows it and shares its history. If
-            the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites,
-            then the members on this site.
+            the leader's site were lost now, all writes since then would be lost with it. {{ if printf
+            "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.pg_cluster $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query
+            }}This site had the leader before. Keep its Patroni stopped until it has been made a standby, or there will be
+            two leaders.{{ else }}Check the link between the sites, then the members on this site.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteWithoutStandby.md{{ end }}
           dashboard_url: >-
@@ -1476,6 +1498,26 @@ groups:
             )
           )
 
+      - record: postgres:sites_with_unknown_loss
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            (postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90) == 0
+            and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+            unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause_alert="PostgresRpoAtRisk",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+
       - alert: PostgresRpoAtRisk
         expr: >-
           (
@@ -1491,6 +1533,7 @@ groups:
                 )
               )
           )
+          unless postgres:sites_with_unknown_loss
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
@@ -1710,7 +1753,7 @@ groups:
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname="SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
           )

@@ -10,10 +10,16 @@ from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFil
 AT = 'at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC'
 
 
-def causes(service: str, scope_label: str = "scope", only: str = "") -> str:
-    """The end of a text: "; pg1: the disk is full" for each cause on the status page. only: a pattern for their names."""
-    matchers = f"service='{service}',scope=%q" + (f",cause=~'{only}'" if only else "")
-    return f"""{{{{ range printf "group by (who, is) (ha_cause_info{{{matchers}}})" $labels.{scope_label} | query
+def causes(service: str, scope_label: str = "scope", only: str = "", and_those_of: str = "") -> str:
+    """The end of a text: "; pg1: the disk is full" for each cause on the status page.
+
+    only: a pattern for their names. and_those_of: an alert whose causes are quoted whatever their names, if they name a server."""
+    matchers = f"service='{service}',scope=%q"
+    selectors = [f"ha_cause_info{{{matchers}" + (f",cause=~'{only}'}}" if only else "}")]
+    if and_those_of:
+        selectors.append(f"ha_cause_level_info{{{matchers},cause_alert='{and_those_of}',who!~'|site .+'}}")
+    scopes = " ".join(f"$labels.{scope_label}" for _ in selectors)
+    return f"""{{{{ range printf "group by (who, is) ({" or ".join(selectors)})" {scopes} | query
     | sortByLabel "who" }}}}; {{{{ with .Labels.who }}}}{{{{ . }}}}: {{{{ end }}}}{{{{ .Labels.is }}}}{{{{ end }}}}"""
 
 

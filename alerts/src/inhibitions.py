@@ -80,6 +80,7 @@ INHIBITIONS = [
     Inhibition('alertname=~"PostgresSiteWithoutStandby|PostgresReplicationLag"', 'alertname="PostgresRpoAtRisk"',
                ("pg_cluster", "site")),
     Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="SiteStandbyNotReady"', ("site",)),
+    Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="PostgresDcsWithoutQuorum"', ("pg_cluster", "site")),
 ]
 
 

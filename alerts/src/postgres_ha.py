@@ -18,8 +18,8 @@ MARKER = "postgres_ha_replication_lag_objective_seconds"
 CAUSES = causes("postgres")
 
 
-def cluster_causes(only: str) -> str:
-    return causes("postgres", "pg_cluster", only)
+def cluster_causes(only: str, and_those_of: str = "") -> str:
+    return causes("postgres", "pg_cluster", only, and_those_of)
 
 
 def member_causes(only: str) -> str:
@@ -33,6 +33,15 @@ def members_with(cause: str) -> str:
     return f"""label_replace(label_replace(
               ha_cause_level_info{{service="postgres",{cause}}},
               "pg_cluster", "$1", "scope", "(.+)"), "member", "$1", "who", "(.+)")"""
+
+
+def only_out_of_reach(alert_name: str) -> str:
+    """The members that an exporter cannot reach, and because of which it does not declare this alert. It has then seen another
+    server stream to them."""
+    return f"""(
+              fresh(postgres_ha_member_up) == 0
+              and on (job, instance, pg_cluster, member) {members_with('cause_alert="PostgresStandbyMissing"')}
+              unless on (job, instance, pg_cluster) {members_with(f'cause_alert="{alert_name}"')})"""
 
 
 def of_failover(metric: str, words: str) -> str:
@@ -448,15 +457,16 @@ RULES: list[Rule] = [
         why="""
             The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the
             member's name.""",
-        expr="""
+        expr=f"""
             max by (pg_cluster, target_site) (postgres_ha_expected_members) > 0
             and on (pg_cluster, target_site) postgres:healthy_members:count == 0
             unless on (pg_cluster, target_site) (
               postgres:member_up:fresh == 0
               and on (pg_cluster, member) label_replace(
-                postgres_ha_replication_sender_state{state="streaming"} == 1,
+                postgres_ha_replication_sender_state{{state="streaming"}} == 1,
                 "member", "$1", "standby", "(.+)")
-            )"""),
+            )
+            unless on (pg_cluster, target_site) {only_out_of_reach("PostgresSiteWithoutStandby")}"""),
     define(
         "postgres:own_replicas",
         why="""
@@ -506,7 +516,8 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site) postgres:failover_candidates:fresh == 0""",
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
-            missing""" + ON_SITE + cluster_causes("refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old"),
+            missing""" + ON_SITE
+        + cluster_causes("refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old", "PostgresStandbyMissing"),
         description="""
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one
             more. Find out which member is missing, and why it does not follow.""",
@@ -524,8 +535,10 @@ RULES: list[Rule] = [
             expected""",
         description="""
             The leader on the other site is up, but no member on this site responds, follows it and shares its history.
-            If the leader's site were lost now, all writes since then would be lost with it. Check the link between the
-            sites, then the members on this site.""",
+            If the leader's site were lost now, all writes since then would be lost with it. {{ if printf
+            "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q}" $labels.pg_cluster $labels.target_site
+            | query }}This site had the leader before. Keep its Patroni stopped until it has been made a standby, or there will be
+            two leaders.{{ else }}Check the link between the sites, then the members on this site.{{ end }}""",
         dashboard=HEALTH, of="pg_cluster",
         covered_by={"SiteLost": ON_ITS_SITE} | CUT_OFF),
 
@@ -553,11 +566,13 @@ RULES: list[Rule] = [
         expr="""
             max by (pg_cluster) (label_replace(
               ha_rpo_objective_seconds{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"))"""),
+    record("postgres:sites_with_unknown_loss", f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')}"),
     alert(
         "PostgresRpoAtRisk", P1, for_="90s", site=TARGET_SITE,
         expr="""
             postgres:site_prospective_loss_seconds:fresh
-            > on (pg_cluster) group_left () postgres:rpo_objective_seconds""",
+            > on (pg_cluster) group_left () postgres:rpo_objective_seconds
+            unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss""",
         summary="""
             {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
             humanizeDuration }} of writes""",
@@ -642,7 +657,7 @@ RULES: list[Rule] = [
             steps down after about ttl seconds. No member can be promoted until etcd is back.
             The status page and the runbook say what to start.""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"SiteLost": ON_ITS_SITE} | CUT_OFF),
+        covered_by=NO_LEADER | {"PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | CUT_OFF),
     alert(
         "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
         expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",

@@ -143,6 +143,9 @@ inhibit_rules:
   - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
     target_matchers: ['alertname="SiteStandbyNotReady"']
     equal: ["namespace", "env", "environment", "team", "site"]
+  - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
+    target_matchers: ['alertname="PostgresDcsWithoutQuorum"']
+    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
 
 receivers:
   - name: page

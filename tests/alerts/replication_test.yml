@@ -448,3 +448,46 @@ tests:
       - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="cloud",member="pg3"}', values: 1x20}
     alert_rule_test:
       - {eval_time: 3m, alertname: PostgresSiteWithoutStandby}
+
+  - name: "PostgresSiteWithoutStandby and PostgresRpoAtRisk: quiet for a, whose exporter cannot reach a standby that is streamed to; the
+      exporter of b declares both, and that site had the leader before"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x30}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="a"}', values: 300x30}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="far"}', values: 2x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="far",member="m1"}', values: 0x30}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="a",target_site="far",member="m2"}', values: 400x30}
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m1",is="expired",cause_alert="PostgresStandbyMissing"}'
+        values: 1x30
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x30}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="b"}', values: 300x30}
+      - {series: 'postgres_ha_expected_members{pg_cluster="b",target_site="far"}', values: 2x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="far",member="m1"}', values: 0x30}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="b",target_site="far",member="m2"}', values: 400x30}
+      - series: 'ha_cause_level_info{service="postgres",scope="b",who="m1",is="expired",cause_alert="PostgresStandbyMissing"}'
+        values: 1x30
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresRpoAtRisk"}', values: 1x30}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresSiteWithoutStandby"}', values: 1x30}
+      - {series: 'ha_cause_info{service="postgres",scope="b",who="far",cause="former_leader_site"}', values: 1x30}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: PostgresSiteWithoutStandby
+        exp_alerts:
+          - exp_labels: {pg_cluster: b, target_site: far, site: far, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "b: no member on site far follows the leader, 2 expected"
+              description: >-
+                The leader on the other site is up, but no member on this site responds, follows it and shares its history. If the
+                leader's site were lost now, all writes since then would be lost with it. This site had the leader before. Keep its
+                Patroni stopped until it has been made a standby, or there will be two leaders.
+      - eval_time: 5m
+        alertname: PostgresStandbyMissing
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, target_site: far, site: far, severity: warning, priority: P2, component: postgres}
+            exp_annotations:
+              summary: "a: 2 members are missing on site far; m1: expired"
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]

@@ -171,3 +171,8 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=", value: "SiteStandbyNotReady"}
       equal: ["namespace", "env", "environment", "team", "site"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "PostgresSiteWithoutStandby"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "PostgresDcsWithoutQuorum"}
+      equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]

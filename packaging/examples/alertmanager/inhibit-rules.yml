@@ -93,3 +93,6 @@ inhibit_rules:
   - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
     target_matchers: ['alertname="SiteStandbyNotReady"']
     equal: ["namespace", "env", "environment", "team", "site"]
+  - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
+    target_matchers: ['alertname="PostgresDcsWithoutQuorum"']
+    equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
