@@ -647,7 +647,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: postgres:event_window_seconds = 3600.
+      # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
       - record: postgres:last_outage_low_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -710,6 +710,22 @@ groups:
               )
             )
           )
+          unless on (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+              )
+              <= on (namespace, env, environment, team, scope) group_left () (max_over_time(postgres:behind_link[65m]) + 90)
+            )
+            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+          )
 
       # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
       # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
@@ -740,7 +756,7 @@ groups:
           )
 
       # Only writes have an objective. The read port is down after every failover in a cluster of two, which
-      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
+      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600.
       - alert: PostgresRtoMissed
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -771,28 +787,7 @@ groups:
               and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
             )
           )
-          unless (
-            (
-              max_over_time(postgres:behind_link[65m]) + 90
-              >= max by (namespace, env, environment, team, scope) (
-                timestamp(ha_open_outage_seconds{service="postgres",exported_service=""})
-                or (
-                  (
-                    ha_last_outage_end_timestamp_seconds{service="postgres",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_outage_end_timestamp_seconds{service="postgres",exported_service=""}
-                )
-              )
-            )
-            and on (namespace, env, environment, team) (
-              last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
-              unless on (namespace, env, environment, team, target_site) min_over_time(postgres:site_up:fresh[65m]) == 0
-            )
-          )
+          unless postgres:behind_link
         keep_firing_for: 2m
         labels:
           severity: warning

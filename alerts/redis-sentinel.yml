@@ -564,7 +564,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: redis:event_window_seconds = 3600.
+      # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
       - record: redis:last_outage_low_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -627,6 +627,22 @@ groups:
               )
             )
           )
+          unless on (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+              )
+              <= on (namespace, env, environment, team, scope) group_left () (max_over_time(redis:behind_link[65m]) + 90)
+            )
+            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+          )
 
       # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
       # exporters' series.
@@ -675,7 +691,7 @@ groups:
             ) == 1
           )
 
-      # Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
+      # Thresholds: redis:event_window_seconds = 3600.
       - alert: RedisRtoMissed
         expr: >-
           (
@@ -707,28 +723,7 @@ groups:
                 and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
               )
             )
-            unless on (namespace, env, environment, team, scope) (
-              (
-                max_over_time(redis:behind_link[65m]) + 90
-                >= max by (namespace, env, environment, team, scope) (
-                  timestamp(ha_open_outage_seconds{service="redis",exported_service=""})
-                  or (
-                    (
-                      ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                  )
-                )
-              )
-              and on (namespace, env, environment, team) (
-                last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
-                unless on (namespace, env, environment, team, target_site) min_over_time(redis:site_up:fresh[65m]) == 0
-              )
-            )
+            unless on (namespace, env, environment, team, scope) redis:behind_link
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (

@@ -83,14 +83,12 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                 )""")]
 
 
-def outage_behind_link(service: str) -> str:
-    """The scopes whose current or last outage was behind a broken link until its end, while the site stayed up."""
+def last_outage_behind_link(service: str, match: str) -> str:
+    """The services whose last outage was behind a broken link until its end."""
     return f"""(
-        max_over_time({service}:behind_link[65m]) + scalar({service}:freshness_seconds)
-        >= on (scope) max by (scope) (
-          timestamp(ha_open_outage_seconds{{service="{service}"}})
-          or true_time(ha_last_outage_end_timestamp_seconds{{service="{service}"}}))
-        and on () (last_over_time({LINK_DOWN}[65m]) unless on (target_site) min_over_time({service}:site_up:fresh[65m]) == 0))"""
+        true_time(ha_last_outage_end_timestamp_seconds{{{match}}})
+        <= on (scope) group_left () max_over_time({service}:behind_link[65m]) + scalar({service}:freshness_seconds)
+        and on () last_over_time({LINK_DOWN}[65m]))"""
 
 
 def targets_on_silent_sites(job: str) -> str:

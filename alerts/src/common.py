@@ -3,7 +3,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from between_sites import targets_on_silent_sites
+from between_sites import last_outage_behind_link, targets_on_silent_sites
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
@@ -298,8 +298,9 @@ def reported_outage(prefix: str, match: str) -> Named:
             and on (service, scope) max by (service, scope) (fresh(ha_service_up{{{match}}})) == 0""")
 
 
-def last_outage(prefix: str, job: str, match: str) -> list[Rule]:
-    """What `rto_missed` compares with PREFIX:rto_objective_seconds."""
+def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) -> list[Rule]:
+    """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
+    unless_behind_link = f"unless on (service, scope) {last_outage_behind_link(prefix, match)}" if spans_sites else ""
     too_long = f"{prefix}:last_outage_low_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
     return [
         start_time(prefix, job),
@@ -325,7 +326,8 @@ def last_outage(prefix: str, job: str, match: str) -> list[Rule]:
                       max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))
                     )
                   )
-                )"""),
+                )
+                {unless_behind_link}"""),
         record(
             f"{prefix}:missed_outage_end_timestamp_seconds",
             why="""

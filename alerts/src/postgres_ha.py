@@ -1,5 +1,5 @@
 """The rules of alerts/postgres-ha.yml."""
-from between_sites import SILENT_LEADERS, behind_link, outage_behind_link
+from between_sites import SILENT_LEADERS, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -1078,10 +1078,10 @@ RULES: list[Rule] = [
             Only writes have an objective. The read port is down after every failover in a cluster of two, which
             PostgresReadRouteDown reports.""",
         expr='max by (service, scope) (ha_rto_objective_seconds{service=~"postgres|postgres_rw"})'),
-    *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"'),
+    *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"', spans_sites=True),
     alert(
         "PostgresRtoMissed", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr=f"max by (scope) {rto_missed('postgres')} unless on (scope) {outage_behind_link('postgres')}",
+        expr=f"max by (scope) {rto_missed('postgres')} unless on (scope) postgres:behind_link",
         summary="""
             {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than
             the objective""",

@@ -1,7 +1,7 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
-from between_sites import SERVERS_RESPOND, behind_link, outage_behind_link
+from between_sites import SERVERS_RESPOND, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -828,10 +828,10 @@ RULES: list[Rule] = [
             Check that the former master follows the new one.{{ end }}""",
         dashboard=FAILOVER, of="scope"),
 
-    *last_outage("redis", "redis-sentinel", 'service="redis"'),
+    *last_outage("redis", "redis-sentinel", 'service="redis"', spans_sites=True),
     alert(
         "RedisRtoMissed", P2, labels={"master_name": "{{ $labels.scope }}"},
-        expr=f"{rto_missed('redis')} unless on (scope) {outage_behind_link('redis')}",
+        expr=f"{rto_missed('redis')} unless on (scope) redis:behind_link",
         summary="""
             {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the
             objective""",

@@ -60,12 +60,12 @@ tests:
               summary: "home: the link to this site is down, and the site still serves its users; do not promote"
       - {eval_time: 9m, alertname: SiteLinkDown}
 
-  - name: "PostgresPromoteByHand, PostgresNoLeader and PostgresRtoMissed: quiet behind the broken link of a, also after it has returned;
-      b is lost, c has lost only its database, and d is lost while its link is down"
+  - name: "PostgresPromoteByHand, PostgresNoLeader and PostgresRtoMissed: quiet behind the broken link of a, also after it has returned
+      and during a later, short outage; b is lost, c has lost only its database, and d is lost while its link is down"
     interval: 15s
     input_series:
-      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x16 1x30}
-      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x16 stale}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x16 1x18 0x3 1x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x16 stale _x18 5+15x3 stale}
       - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="a"}', values: _x4 50x16 stale}
       - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x16 stale}
       - {series: 'postgres_ha_member_up{target_site="home",env="a"}', values: 0x60}
@@ -130,7 +130,9 @@ tests:
       - eval_time: 330s
         expr: 'count by (env) (ALERTS{alertname="PostgresNoLeader",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
-      - eval_time: 6m
+      - {eval_time: 6m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
+      - {eval_time: 11m, expr: 'ALERTS{alertname="PostgresRtoMissed",env="a"}'}
+      - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="PostgresRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
       - eval_time: 6m
