@@ -120,8 +120,7 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
 
 Causes OfStore(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   // The parts of a silent site are no causes of their own, and a former leader must not get its store back.
-  const bool is_separate = !site.SharesClusterWith(cluster.leading_site_name);
-  if (is_separate && (IsSilent(cluster, site) || IsFormerLeadersSite(cluster, site))) return {};
+  if ((site.cluster_sites.size() == 1 && IsSilent(cluster, site)) || IsFormerLeadersSite(cluster, site)) return {};
   Causes causes = OfStoreOutage(site.store);
   if (causes.empty()) {
     for (auto& endpoint : site.store.ill) causes.push_back({&cause::kEtcdMemberUnhealthy, endpoint});

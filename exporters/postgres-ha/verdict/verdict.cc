@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/verdict/verdict.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "exporters/postgres-ha/verdict/takeover.h"
 
@@ -240,7 +241,10 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
 
 void DataSet::ExplainOutage(Instant end, const Now& now) {
   const ClusterSnapshot cluster = Snapshot(now);
-  if (!IsFailoverRuledOut(cluster))
+  // The servers of a site that boots respond one after the other.
+  const bool is_silent = IsSilent(cluster, cluster.leading_site());
+  const bool site_returns = std::exchange(site_was_silent_, is_silent) && !is_silent;
+  if (site_returns || !IsFailoverRuledOut(cluster))
     failover_ruled_out_since_.reset();
   else if (!failover_ruled_out_since_)
     failover_ruled_out_since_ = end;

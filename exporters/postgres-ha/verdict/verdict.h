@@ -101,6 +101,7 @@ class DataSet final : public ServiceVerdict {
   VerifiedCheck write_port_, application_;
   OutageExplanation outage_;
   std::optional<Instant> failover_ruled_out_since_;
+  bool site_was_silent_ = false;
   Instant fast_until_, aftermath_until_;
   Pace pace_ = Pace::kCalm;
 };

@@ -250,6 +250,21 @@ TEST(Takeover, ExporterThatRestartsWithoutAListKnowsOfNoObstacle) {
   }
 }
 
+TEST(Takeover, SiteThatBootsAgainEndsTheCallForAPromotion) {
+  Sites sites;
+  sites.Run(10);
+  sites.LoseFirstSite();
+  sites.Run(50);
+  sites.etcd_responds = true;
+  sites["pg1"].sql = Failed(Answer::kRefused);
+  sites.Run(0.5);
+  EXPECT_THAT(sites.Run(3), CallsForNoOperator());
+  sites["pg1"].patroni_responds = true;
+  sites["pg1"].role = "replica";
+  sites["pg1"].sql = Standby(1000);
+  EXPECT_THAT(sites.Run(20), CallsForNoOperator());
+}
+
 TEST(Takeover, ManualPromotionEndsTheCallForIt) {
   Sites sites;
   sites.Run(10);
