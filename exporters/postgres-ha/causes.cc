@@ -8,19 +8,19 @@ namespace cause {
 constexpr char kTicket[] = "PostgresNeedsAttention";
 
 const Cause kReadOnly{"read_only", "default_transaction_read_only is on",
-                      "Turn default_transaction_read_only off, unless it was set on purpose, or by a provider because "
-                      "the disk is full.",
-                      "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kFewSynchronous{"synchronous_standby",
-                            "commits wait for a synchronous standby, and too few are streaming "
-                            "(synchronous_standby_names)",
-                            "Start a synchronous standby, or remove it from synchronous_standby_names.",
-                            "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kNoTransactionIds{"transaction_ids",
-                              "it assigns no transaction IDs until every database has been vacuumed (wraparound)",
-                              "End old and prepared transactions, drop stale slots, then run VACUUM in every database.",
-                              "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kDiskFull{"disk_full", "its disk is full", "Free space on that disk.", "PostgresNoLeader",
+                      "Find out who set it. It may fence a former leader, or protect a full disk.", "PostgresNoLeader",
+                      FaultLevel::kOutage};
+const Cause kFewSynchronous{
+    "synchronous_standby",
+    "commits wait for a synchronous standby, and too few are streaming "
+    "(synchronous_standby_names)",
+    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.",
+    "PostgresNoLeader", FaultLevel::kOutage};
+const Cause kNoTransactionIds{
+    "transaction_ids", "it assigns no transaction IDs until every database has been vacuumed (wraparound)",
+    "Follow the runbook to find out what holds VACUUM back.", "PostgresNoLeader", FaultLevel::kOutage};
+const Cause kDiskFull{"disk_full", "its disk is full",
+                      "Free space on that disk, but delete nothing in the data directory.", "PostgresNoLeader",
                       FaultLevel::kOutage};
 const Cause kCommitsHang{
     "commits", "commits hang or fail",
@@ -28,19 +28,14 @@ const Cause kCommitsHang{
     "PostgresNoLeader", FaultLevel::kOutage};
 const Cause kNewSessionsFail{"new_sessions",
                              "new sessions hang or are refused, while open sessions work",
-                             "Switch over to another member (patronictl switchover), which would accept new sessions.",
+                             "Follow the runbook to find out what blocks them.",
                              "PostgresHungPostmaster",
                              FaultLevel::kOutage,
                              "PostgresNoLeader"};
-const Cause kNewSessionsFailAlone{"new_sessions",
-                                  "new sessions hang or are refused, while open sessions work",
-                                  "Follow the runbook to find out what blocks them. No other member can be promoted.",
-                                  "PostgresHungPostmaster",
-                                  FaultLevel::kOutage,
-                                  "PostgresNoLeader"};
+
 const Cause kNoSessionLeft{"new_sessions",
                            "has reached max_connections",
-                           "End unneeded sessions, or raise max_connections.",
+                           "End idle sessions, as the runbook describes.",
                            "PostgresConnectionsNearLimit",
                            FaultLevel::kOutage,
                            "PostgresNoLeader"};
@@ -48,9 +43,10 @@ const Cause kCertificateExpired{"new_sessions",
                                 "its TLS certificate has expired, so clients that verify it cannot connect",
                                 "Install a new certificate, and run pg_reload_conf(). No restart is needed.",
                                 "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kCommitsUnconfirmed{"commits", "commits wait for a synchronous standby that no longer confirms them",
-                                "Restore that standby, or remove it from synchronous_standby_names.",
-                                "PostgresNoLeader", FaultLevel::kOutage};
+const Cause kCommitsUnconfirmed{
+    "commits", "commits wait for a synchronous standby that no longer confirms them",
+    "Check that standby at its console, and repair it. If it was promoted, this server must not accept writes again.",
+    "PostgresNoLeader", FaultLevel::kOutage};
 const std::vector<const Cause*> kWriteRefusals = {&kReadOnly, &kFewSynchronous, &kNoTransactionIds,
                                                   &kDiskFull, &kCommitsHang,    &kNewSessionsFail};
 
@@ -86,7 +82,8 @@ const Cause kEtcdMemberSilent{"etcd_member_silent", "this etcd member does not r
                               FaultLevel::kDefect};
 const Cause kEtcdMemberUnhealthy{"etcd_member_ill", "this etcd member is not healthy", "", "PostgresDcsMemberDown",
                                  FaultLevel::kDefect};
-const Cause kPaused{"paused", "Patroni is paused, so it promotes no member", "Run patronictl resume.",
+const Cause kPaused{"paused", "Patroni is paused, so it promotes no member",
+                    "Find out who paused it. The runbook says what to check before it is resumed.",
                     "PostgresFailoverPaused", FaultLevel::kDefect};
 
 const Cause kNoLeader{"no_leader", "no member is the leader", "", "", FaultLevel::kOutage, "PostgresNoLeader"};
@@ -118,8 +115,7 @@ const Cause kMayRecover{"successor_unknown",   "a member may still become the le
 const Cause kAloneAfterwards{
     "alone_afterwards",
     "once it is promoted, commits will wait for a synchronous standby, and none is left (synchronous_mode_strict)",
-    "Start another member, or turn synchronous_mode_strict off (patronictl edit-config).", "PostgresNoLeader",
-    FaultLevel::kOutage};
+    "Start another member.", "PostgresNoLeader", FaultLevel::kOutage};
 const Cause kNotTakenOver{"not_taken_over",
                           "Patroni should have promoted it by now, and the reason for the delay is "
                           "unknown",
@@ -182,10 +178,10 @@ const Cause kManagerOverdue{"not_taken_over",
                             FaultLevel::kOutage,
                             "PostgresNoLeader"};
 
-const Cause kForeign{
-    "foreign", "belongs to another cluster and is ignored",
-    "If it is a witness or a logical subscriber, remove it from members. If it should be a standby, clone it again.",
-    "PostgresStandbyMissing", FaultLevel::kDefect};
+const Cause kForeign{"foreign", "belongs to another cluster and is ignored",
+                     "Change neither server until you know which has the application's data: this one may be the last "
+                     "copy. If it is a witness or a logical subscriber, remove it from members.",
+                     "PostgresStandbyMissing", FaultLevel::kDefect};
 const Cause kAmbiguousIdentity{
     "ambiguous_identity",
     "accepts writes, but neither Patroni nor a standby identifies it as the leader of this cluster",
@@ -244,10 +240,10 @@ const Cause kWritePortFails{"write_port_astray", "does not reach the leader", ""
 const Cause kReadPortFails{"read_port_astray", "does not reach a replica", "", "PostgresReadRouteDown",
                            FaultLevel::kDefect};
 
-const Cause kLockQueue{"lock_queue", "sessions queue behind a lock",
-                       "End the blocking transaction (pg_terminate_backend, or ROLLBACK PREPARED), or cancel the "
-                       "migration that waits for it.",
-                       "PostgresClientsBlocked", FaultLevel::kOutage};
+const Cause kLockQueue{
+    "lock_queue", "sessions queue behind a lock",
+    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.",
+    "PostgresClientsBlocked", FaultLevel::kOutage};
 const Cause kPoolExhausted{
     "pool_exhausted", "clients wait in PgBouncer for a server connection",
     "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.",
@@ -257,7 +253,7 @@ const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock
 const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "PostgresClientsBlocked",
                       FaultLevel::kNote};
 const Cause kOnlyReservedLeft{"new_sessions", "has reached max_connections",
-                              "End unneeded sessions, or raise max_connections.", "PostgresClientsBlocked",
+                              "End idle sessions, as the runbook describes.", "PostgresClientsBlocked",
                               FaultLevel::kOutage};
 const Cause kTlsDistrusted{
     "new_sessions", "its TLS certificate is no longer trusted or TLS is off, and no other client is seen to log in",
@@ -273,30 +269,31 @@ const Cause kApplicationRejected{"application", "the application's login is reje
 const Cause kApplicationTimesOut{"application", "the application's connection or statement times out",
                                  "Look for a full pool, a lock, or an overloaded server.", "PostgresClientsBlocked",
                                  FaultLevel::kOutage};
-const Cause kApplicationLockedOut{"application", "the application's statement times out while a lock blocks sessions",
-                                  "End the blocking transaction (pg_terminate_backend, or ROLLBACK PREPARED).",
-                                  "PostgresClientsBlocked", FaultLevel::kOutage};
+const Cause kApplicationLockedOut{
+    "application", "the application's statement times out while a lock blocks sessions",
+    "If the blocker is idle in transaction, end its session (pg_terminate_backend). Otherwise call its owner.",
+    "PostgresClientsBlocked", FaultLevel::kOutage};
 const Cause kApplicationStatementFails{"application", "the application's statement fails",
                                        "Check its privileges and the last migration.", "PostgresClientsBlocked",
                                        FaultLevel::kOutage};
 const Cause kApplicationReadOnly{"application", "the application's transactions are read-only",
-                                 "Reset default_transaction_read_only for its role and its database.",
+                                 "Find out who set default_transaction_read_only for its role or its database.",
                                  "PostgresClientsBlocked", FaultLevel::kOutage};
-const Cause kSequenceExhausted{
-    "application", "a sequence has no value left, so inserts fail",
-    "Change the column and its sequence to bigint, or restart the sequence at a negative value.",
-    "PostgresClientsBlocked", FaultLevel::kOutage};
+const Cause kSequenceExhausted{"application", "a sequence has no value left, so inserts fail",
+                               "Call the database's owner. The runbook has two remedies.", "PostgresClientsBlocked",
+                               FaultLevel::kOutage};
 
 const Cause kProxySilent{"proxy_silent", "this HAProxy does not respond",
                          "Start HAProxy, or repair the network path to it.", "PostgresWriteRouteDown",
                          FaultLevel::kOutage};
 const Cause kProxyDisabledLeader{"proxy_disabled", "it is disabled in HAProxy's write proxy",
-                                 "Enable that server in HAProxy.", "PostgresWriteRouteDown", FaultLevel::kOutage};
+                                 "Find out who disabled that server in HAProxy, then enable it.",
+                                 "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kProxyCheckFails{"proxy_check", "HAProxy's health check of it fails, although it accepts writes",
                              "Check that its Patroni responds to HAProxy's check.", "PostgresWriteRouteDown",
                              FaultLevel::kOutage};
-const Cause kProxyFull{"proxy_full", "HAProxy has reached its maxconn for it",
-                       "End unneeded sessions, or raise maxconn.", "PostgresWriteRouteDown", FaultLevel::kOutage};
+const Cause kProxyFull{"proxy_full", "HAProxy has reached its maxconn for it", "Raise maxconn, or end idle sessions.",
+                       "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kBehindProxyFails{"behind_proxy",
                               "HAProxy's check passes, but its connections fail: a pooler such as PgBouncer is down or "
                               "hangs, or the port is blocked",
@@ -309,9 +306,11 @@ const Cause kPortLeadsAstray{"wrong_role",
                              FaultLevel::kOutage,
                              "PostgresWriteRouteReadOnly"};
 const Cause kPortClosed{"refused", "refuses connections: its proxy or pooler is stopped, or the address has moved",
-                        "Start what should listen there.", "PostgresWriteRouteDown", FaultLevel::kOutage};
+                        "Start its proxy or pooler. If the address is a former leader's, keep that stopped, and point "
+                        "the clients at the leader.",
+                        "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kPortFull{"full", "has no connection left (max_client_conn of a pooler, or max_connections)",
-                      "End unneeded client connections, or raise that limit.", "PostgresWriteRouteDown",
+                      "End idle client connections, or raise the pooler's limit.", "PostgresWriteRouteDown",
                       FaultLevel::kOutage};
 const Cause kPortCertificate{"certificate_invalid", "its TLS certificate has expired, or is not for its name",
                              "Install a valid certificate on the pooler or server behind it.", "PostgresWriteRouteDown",
@@ -393,8 +392,7 @@ const Cause kApplicationUnverified{
     kTicket};
 
 const Cause kLoginLimit{"logins_refused", "has reached its CONNECTION LIMIT, so further logins fail",
-                        "End unneeded sessions, or raise that limit.", "PostgresConnectionsNearLimit",
-                        FaultLevel::kDefect};
+                        "End idle sessions, or raise that limit.", "PostgresConnectionsNearLimit", FaultLevel::kDefect};
 const Cause kLoginsDisabled{"logins_refused",
                             "has open sessions, but new logins are disabled",
                             "Allow them again (LOGIN, ALLOW_CONNECTIONS), unless that is intended.",
@@ -413,13 +411,14 @@ const Cause kSlotRetains{"slot_retains", "retains more WAL than the objective al
                          "", "PostgresSlotRetention", FaultLevel::kDefect};
 const Cause kSlotUnusable{"slot_lost",
                           "is lost, so its reader cannot continue",
-                          "Drop the slot, and set up its standby or subscriber again.",
+                          "Drop the slot, which retains nothing. The runbook says how to set up its reader again.",
                           "PostgresSlotRetention",
                           FaultLevel::kDefect,
                           kTicket};
-const Cause kSequenceRunsOut{"sequence_runs_out", "has used more than 90% of its values",
-                             "Change the column and its sequence to bigint.", "PostgresSequenceRunningOut",
-                             FaultLevel::kDefect};
+const Cause kSequenceRunsOut{
+    "sequence_runs_out", "has used more than 90% of its values",
+    "Plan to change the column and its sequence to bigint, which locks the table while it is rewritten.",
+    "PostgresSequenceRunningOut", FaultLevel::kDefect};
 
 const Cause kArchivingSlow{"archiving_slow",
                            "archives WAL more slowly than it writes it",
@@ -486,13 +485,13 @@ const Cause* Of(Answer answer) {
                               "PostgresStandbyMissing"};
   static const Cause full{"full",
                           "has reached max_connections",
-                          "End unneeded sessions, or raise max_connections.",
+                          "End idle sessions, as the runbook describes.",
                           "PostgresConnectionsNearLimit",
                           FaultLevel::kDefect,
                           "PostgresStandbyMissing"};
   static const Cause failing{"failing",
                              "cannot start a session: it lacks disk space or memory, or its files are damaged",
-                             "Read its log. Free disk space or memory on that server.",
+                             "Read its log. Free memory or disk space there, but delete nothing in the data directory.",
                              "",
                              FaultLevel::kDefect,
                              "PostgresStandbyMissing"};

@@ -12,8 +12,8 @@ namespace cause {
 
 // Why a primary accepts no writes. The names are the reasons of postgres_ha_writes_refused.
 extern const Cause kReadOnly, kFewSynchronous, kNoTransactionIds, kDiskFull, kCommitsHang, kNewSessionsFail;
-// Variants of kNewSessionsFail for which a switchover is bad advice: there is no candidate, or it would fill up, too.
-extern const Cause kNewSessionsFailAlone, kNoSessionLeft;
+// A variant of kNewSessionsFail for a server that is full.
+extern const Cause kNoSessionLeft;
 // A variant of kNewSessionsFail for clients that verify the certificate.
 extern const Cause kCertificateExpired;
 // The variant of kCommitsHang for sessions that are seen to wait for a standby.

@@ -8,6 +8,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/verdict/haproxy_members.h"
+#include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
@@ -267,7 +268,8 @@ ServicePart PartOfMember(const ClusterSnapshot& cluster, const MemberSnapshot& m
     part.healthy = member.refusal == nullptr && !member.lags;
   else if (member.Fresh(cluster.now.at) && member.poll.conclusive)
     part.healthy = false;
-  if (leads && member.patroni.entry) part.switchover = "patronictl switchover";
+  const bool has_candidate = std::ranges::any_of(cluster.members, [](auto& m) { return WouldBePromoted(m).IsYes(); });
+  if (leads && member.patroni.entry && has_candidate) part.switchover = "patronictl switchover";
   return part;
 }
 

@@ -227,7 +227,7 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
                           "Wait until it has caught up, or give it the tag nofailover.");
     if (m.lag.diverged_bytes > 0 || (SureTimeline(m) && SureTimeline(m) != SureTimeline(leader)))
       return list.Unknown(kName, m.label + " may be chosen, and is not on the leader's timeline.",
-                          "Wait until it streams from the leader, or clone it again.");
+                          "Wait until it streams from the leader. If it has diverged, see PostgresMemberDiverged.");
     if (const Cause* why = WhyNoNewSession(m))
       return list.Unknown(kName, m.label + " may be chosen, and new sessions fail there: " + std::string(why->is) + ".",
                           "See the status page, or give it the tag nofailover.");

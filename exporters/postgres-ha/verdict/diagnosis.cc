@@ -99,11 +99,9 @@ Causes OfStalledStandbys(const ClusterSnapshot& cluster) {
 }
 
 Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
-  const bool can_switch_over = FirstWithPromotion(cluster, true) != nullptr;
   Causes causes;
   for (auto& m : cluster.members) {
     if (m.refusal == nullptr || m.server.foreign) continue;
-    const bool needs_other_advice = m.refusal == &cause::kNewSessionsFail && !can_switch_over;
     // The sessions that wait for a lock may be what has used up the connections.
     const auto queue = cluster.clients.lock_queues.find(m.id);
     if (m.refusal == &cause::kNoSessionLeft && queue != cluster.clients.lock_queues.end() &&
@@ -111,8 +109,7 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
       causes.push_back({&cause::kLockQueue, m.label, queue->second});
     const bool quote =
         m.refusal == &cause::kNewSessionsFail && m.canary.failure && !IsTimeout(m.canary.failure->answer);
-    causes.push_back({needs_other_advice ? &cause::kNewSessionsFailAlone : m.refusal, m.label,
-                      quote ? m.canary.failure->error : ""});
+    causes.push_back({m.refusal, m.label, quote ? m.canary.failure->error : ""});
     if (m.refusal == &cause::kCommitsUnconfirmed) Append(causes, OfStalledStandbys(cluster));
   }
   return causes;

@@ -18,6 +18,7 @@
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
+#include "tests/support/report.h"
 #include "tests/support/sanitizer.h"
 #include "tests/support/simulation_stride.h"
 #include "tests/support/times.h"
@@ -519,9 +520,7 @@ std::string Contradiction(const DataSet& set, const Now& now) {
     if (up == true && page.now.grade == Grade::kGood && found.Judged().level != FaultLevel::kNote)
       return with("it works", found.cause);
   if (up == false && causes.empty()) return "an outage without a cause";
-  const bool has_candidate = std::any_of(cluster.members.begin(), cluster.members.end(),
-                                         [](auto& member) { return WouldBePromoted(member).IsYes(); });
-  if (has({&cause::kNewSessionsFail}) && !has_candidate) return "a switchover is advised, and to nobody";
+  if (RowOf(page.now, "Do now").find("switchover") != std::string::npos) return "a switchover is advised on a guess";
   const bool names_candidate = next.ends_with("can be promoted") && !next.starts_with("No") && !next.starts_with("It"),
              names_none = next == "No member can be promoted";
   if (names_candidate)

@@ -78,7 +78,7 @@ TEST(PostgresReport, NamesTheErrorOfNewSessions) {
     }
     const Report report = Describe(set, NowAt(40));
     EXPECT_EQ(report.now.grade, met == Answer::kDenied ? Grade::kWarn : Grade::kDown);
-    EXPECT_THAT(RowOf(report.now, "Do now"), HasSubstr(met == Answer::kFull      ? "End unneeded sessions"
+    EXPECT_THAT(RowOf(report.now, "Do now"), HasSubstr(met == Answer::kFull      ? "End idle sessions"
                                                        : met == Answer::kTimeout ? "find out what blocks them"
                                                                                  : "its entry in pg_hba.conf"));
   }
@@ -226,6 +226,16 @@ TEST(PostgresReport, PageLogAndMetricsShareTheirWording) {
 TEST(PostgresReport, RunbookUsesTheSameWording) {
   const std::string runbook = SourceText("alerts/runbooks/PostgresNoLeader.md");
   for (auto* refusal : cause::kWriteRefusals) EXPECT_THAT(runbook, HasSubstr("| " + std::string(refusal->is) + " |"));
+}
+
+// The leader has come back empty, so the standby that no longer matches it has the only copy.
+TEST(PostgresReport, NeverAdvisesReplacingAServerWithOtherData) {
+  SqlLook empty = Primary(100, 1, 99);
+  empty.system_identifier = "8000";
+  const Report report = After(empty);
+  EXPECT_THAT(report.now.rows, testing::Contains(testing::Pair("Why", HasSubstr("belongs to another cluster"))));
+  EXPECT_THAT(RowOf(report.now, "Do now"), HasSubstr("may be the last copy"));
+  EXPECT_THAT(RowOf(report.now, "Do now"), testing::Not(HasSubstr("clone")));
 }
 
 // Two alerts fire for this state, so the page must not be green.
