@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/causes.h"
 
+#include <array>
+
 namespace cause {
 
 // The fields are the name, the text after "pg1: ", the advice, the runbook, the level, and the alert if it has another
@@ -352,6 +354,30 @@ const Cause kReplayPausedSafely{"replay_paused",
                                 "PostgresReplicationLag",
                                 FaultLevel::kDefect,
                                 kTicket};
+constexpr char kCheckPause[] =
+    "Read in its log why replay has paused, and leave it paused until then. Continuing shuts the server down after "
+    "insufficient parameter settings, and promotes it at a recovery target.";
+const Cause kReplayPausedUnverified{"data_old", kReplayPaused.is, kCheckPause, "PostgresReplicationLag",
+                                    FaultLevel::kDanger};
+const Cause kReplayPausedSafelyUnverified{"replay_paused",          kReplayPausedSafely.is, kCheckPause,
+                                          "PostgresReplicationLag", FaultLevel::kDefect,    kTicket};
+
+const Cause& OfLowerLimit(std::size_t index) {
+  const auto stopped = [](std::string_view is) {
+    return Cause{"data_old", is,
+                 "Raise each of these settings there to the leader's value, and then restart that standby. It cannot "
+                 "continue without a restart.",
+                 "PostgresReplicationLag", FaultLevel::kDanger};
+  };
+  static const std::array causes = {
+      stopped("its replay has stopped, because max_connections is lower than on the leader"),
+      stopped("its replay has stopped, because max_worker_processes is lower than on the leader"),
+      stopped("its replay has stopped, because max_wal_senders is lower than on the leader"),
+      stopped("its replay has stopped, because max_prepared_transactions is lower than on the leader"),
+      stopped("its replay has stopped, because max_locks_per_transaction is lower than on the leader")};
+  return index < causes.size() ? causes[index] : kLowerLimits;
+}
+
 const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "PostgresReplicationLag",
                             FaultLevel::kNote};
 

@@ -65,6 +65,10 @@ extern const Cause kProxySilent, kProxyDisabledLeader, kProxyCheckFails, kProxyF
     kPortSilent, kPortDrops;
 // The variants of kDataOld that name the reason.
 extern const Cause kNotStreaming, kReceivesLate, kReplayBlocked, kReplayPaused, kReplaySlow;
+// The variants of kReplayPaused and kReplayPausedSafely for a pause that may not have been requested.
+extern const Cause kReplayPausedUnverified, kReplayPausedSafelyUnverified;
+// The variant of kDataOld that names the setting with this index in SqlLook::limits.
+const Cause& OfLowerLimit(std::size_t index);
 // Lag that harms no client.
 extern const Cause kReplayPausedSafely, kFedFromArchive;
 // Checks that the exporter cannot make.

@@ -48,6 +48,7 @@ struct ServerHealth {
   bool archiving_fails = false;
   double archive_wait_seconds = 0;
   bool replay_paused = false;
+  bool has_recovery_target = false;
   bool lacks_pg_monitor = false;
   std::vector<Slot> slots = {};
   std::vector<LoginBarrier> barriers = {};

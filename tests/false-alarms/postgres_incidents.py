@@ -3,7 +3,7 @@ import time
 from typing import Any, Optional
 
 from rig.certificates import Authority
-from rig.patroni import Cluster
+from rig.patroni import SHORT_TIMEOUTS, Cluster
 from rig.postgres import (PASSWORD, POOLER_PORT, TRUST, Postgres, Settings, add_pgbouncer, hold_sessions, members_entry,
                           postgres_config, sql, sql_in_background, tls_settings)
 from rig.waiting import http, repeat, until
@@ -308,6 +308,39 @@ def pg_healthy_replay_paused(scene: Scene) -> None:
     """A nightly dump pauses replay on the standby."""
     _, standby = pair(scene)
     standby.sql("select pg_wal_replay_pause()")
+
+
+@setup(pages="PostgresReplicationLag", cause="data_old", says="max_connections is lower than on the leader",
+       quiet="PostgresNeedsAttention", up=1)
+def pg_incident_limit_raised_on_leader(scene: Scene) -> None:
+    """max_connections is raised on the leader only, so the standby pauses its replay."""
+    leader, _ = pair(scene)
+    leader.set("max_connections", 200)
+    leader.start()
+
+
+@setup(up=1, quiet="PostgresNeedsAttention", seconds=60)
+def pg_healthy_limit_raised_in_order(scene: Scene) -> None:
+    """max_connections is raised on the standby first, and then on the leader."""
+    for server in reversed(pair(scene)):
+        server.set("max_connections", 200)
+        server.start()
+
+
+@setup(pages="PostgresMemberDiverged", cause="diverged", up=1)
+def pg_incident_old_leader_diverged(scene: Scene) -> None:
+    """Patroni's old leader returns with commits that the new one never had, and is not rewound."""
+    members = scene.machines("db1 db2 db3", "postgres")
+    cluster = Cluster(members, store=[scene.machine("store")], settings=SHORT_TIMEOUTS | {"postgresql": {"use_pg_rewind": False}})
+    cluster.start()
+    scene.watch("postgres-ha", postgres_config(cluster.exporter_entry()), cluster.client(persistent=False))
+    old, *others = members
+    for other in others:
+        old.drop(f"to {other.address} ipproto tcp sport 5432")
+    sql(old.address, "select pg_logical_emit_message(true, 'x', repeat('x', 50000))")
+    old.lose_power()
+    until("a standby leads", lambda: any(sql(other.address, "select not pg_is_in_recovery()")[0][0] for other in others), 90)
+    old.boot()
 
 
 @setup(pages="PostgresReplicationLag", says="not connected to its upstream", up=1)

@@ -106,7 +106,10 @@ constexpr Statement kSettings = {
     " pg_has_role(current_user, 'pg_monitor', 'usage'),"
     " (select extract(epoch from min(prepared)) from pg_prepared_xacts),"
     " case when pg_is_in_recovery() then"
-    "   extract(epoch from current_setting('recovery_min_apply_delay', true)::interval) end"};
+    "   extract(epoch from current_setting('recovery_min_apply_delay', true)::interval) end,"
+    " concat(current_setting('recovery_target', true), current_setting('recovery_target_lsn', true),"
+    "   current_setting('recovery_target_name', true), current_setting('recovery_target_time', true),"
+    "   current_setting('recovery_target_xid', true)) <> ''"};
 // Group 2: views. Other sessions' columns are null without pg_monitor.
 // Asked as a text, because servers before version 12 have no such function, and would log an error each time.
 constexpr Statement kArchiveStatus = {
@@ -230,7 +233,7 @@ absl::Status ShowDetails(const std::vector<absl::StatusOr<Rows>>& answers, bool 
                                    : answer.status());
     return nullptr;
   };
-  auto* settings = rows(0, 13);
+  auto* settings = rows(0, 14);
   bool monitor = settings && settings->rows.size() == 1 && settings->rows[0][10] == "t";
   if (settings && settings->rows.size() == 1) ShowSettings(settings->rows[0], out);
   auto* sessions = rows(1, 4);
@@ -277,10 +280,11 @@ ServerHealth ReadHealth(const std::vector<absl::StatusOr<Rows>>& answers, bool s
       const double age = ToNumber(ages[column]).value_or(0), forced = ToNumber(ages[column + 1]).value_or(0);
       health.wraparound_ratio = std::max(health.wraparound_ratio, (age - forced) / (kUsableIds - forced));
     }
-  for (auto& settings : rows(0, 13)) {
+  for (auto& settings : rows(0, 14)) {
     archives = !standby && settings[8] == "t";
     health.lacks_pg_monitor = settings[10] == "f";
     health.replay_paused = settings[9] == "t";
+    health.has_recovery_target = settings[13] == "t";
     const double available = ToNumber(settings[0]).value_or(0) - ToNumber(settings[1]).value_or(0);
     if (available > 0 && !health.lacks_pg_monitor) health.connections_ratio = sessions / available;
     add_transaction(settings[11]);

@@ -71,8 +71,9 @@ double CheckCommits(const Scenario& s, const MemberList& leaders, Checklist& lis
                  "Check that they stream, replay without delay, and have a running Patroni. Grant pg_monitor to the "
                  "exporter, and give each member the name of its application_name.");
   else if (const MemberSnapshot* slow = SlowReplacement(s.cluster, leader, s.failed))
-    list.Unknown(kName, subject + " may have to wait for " + slow->label + ", which does not keep up.",
-                 "Wait until it has caught up, or exclude it with the tag nosync or in synchronous_standby_names.");
+    list.Unknown(
+        kName, subject + " may have to wait for " + slow->label + ", which does not keep up.",
+        "See on the status page why it lags, or exclude it with the tag nosync or in synchronous_standby_names.");
   else
     list.Met(kName,
              subject + (outlook.stall_seconds > 0 ? " stall until another standby confirms them." : " continue."),
@@ -219,15 +220,14 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
   const MemberSnapshot& leader = *s.cluster.leader();
   for (const MemberSnapshot* candidate : candidates) {
     const MemberSnapshot& m = *candidate;
-    if (HasStoppedReceiving(m))
-      return list.Unknown(kName, m.label + " may be chosen, and has stopped receiving WAL.",
-                          "Check its WAL receiver, and wait until it has caught up.");
-    if (m.lags || m.server.replay_delay_seconds > 0)
-      return list.Unknown(kName, m.label + " may be chosen, and would first have to replay its backlog.",
-                          "Wait until it has caught up, or give it the tag nofailover.");
     if (m.lag.diverged_bytes > 0 || (SureTimeline(m) && SureTimeline(m) != SureTimeline(leader)))
       return list.Unknown(kName, m.label + " may be chosen, and is not on the leader's timeline.",
                           "Wait until it streams from the leader. If it has diverged, see PostgresMemberDiverged.");
+    if (HasStoppedReceiving(m))
+      return list.Unknown(kName, m.label + " may be chosen, and has stopped receiving WAL.", "Check its WAL receiver.");
+    if (m.lags || m.server.replay_delay_seconds > 0)
+      return list.Unknown(kName, m.label + " may be chosen, and would first have to replay its backlog.",
+                          "See on the status page why it lags, or give it the tag nofailover.");
     if (const Cause* why = WhyNoNewSession(m))
       return list.Unknown(kName, m.label + " may be chosen, and new sessions fail there: " + std::string(why->is) + ".",
                           "See the status page, or give it the tag nofailover.");

@@ -24,6 +24,7 @@ ReportCell MemberStateCell(const ClusterSnapshot& cluster, const MemberSnapshot&
   if (m.server.foreign) return {"Belongs to another cluster", true};
   if (!m.alias_of.empty()) return {"Alias of " + m.alias_of};
   if (m.sql->in_recovery) {
+    if (m.lag.diverged_bytes > 0) return {"Replica, diverged from the leader", true};
     if (m.sql->receiving_timeline || (entry && entry->state == "streaming")) return {"Replica, streaming"};
     return {m.sql->archive_fed ? "Replica, fed from an archive" : "Replica"};
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
@@ -57,6 +58,7 @@ Causes OfRuledOutFailover(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members) {
     const Cause* why_not = m.prospect && m.responds ? m.prospect->why_not : nullptr;
     if (why_not != nullptr && why_not != &cause::kPaused) causes.push_back({why_not, m.label});
+    Append(causes, OfLowerLimits(cluster, m));
   }
   return causes;
 }
@@ -92,9 +94,13 @@ Causes OfPendingFailover(const ClusterSnapshot& cluster) {
 // Names the standbys that may be the reason why commits wait.
 Causes OfStalledStandbys(const ClusterSnapshot& cluster) {
   Causes causes = OfFailedPolls(cluster, PollFailure::kAffectsClients);
-  for (auto& m : cluster.members)
-    if (auto* health = m.health.At(cluster.now.at); m.responds && health != nullptr && health->replay_paused)
-      causes.push_back({&cause::kReplayPaused, m.label});
+  for (auto& m : cluster.members) {
+    const Causes limits = OfLowerLimits(cluster, m);
+    Append(causes, limits);
+    const ServerHealth* health = m.health.At(cluster.now.at);
+    if (limits.empty() && m.responds && health != nullptr && health->replay_paused)
+      causes.push_back({&CauseOfPause(cluster, m, false), m.label});
+  }
   return causes;
 }
 

@@ -163,6 +163,15 @@ bool IsSameServer(const Member& a, const Member& b) {
          a.server.system_identifier == b.server.system_identifier;
 }
 
+std::vector<std::size_t> LowerLimits(const Member& standby, const Member& leader) {
+  const std::vector<long long>& own = standby.server.limits;
+  const std::vector<long long>& needed = leader.server.limits;
+  std::vector<std::size_t> lower;
+  for (std::size_t i = 0; own.size() == needed.size() && i < own.size(); ++i)
+    if (own[i] < needed[i]) lower.push_back(i);
+  return lower;
+}
+
 bool IsStreamedTo(const Member& m, Instant now) {
   constexpr Duration kHolds = std::chrono::seconds(5);  // The leader is asked every second.
   return m.wal.streamed_at && now - *m.wal.streamed_at < kHolds;

@@ -116,6 +116,9 @@ struct Member {
 // Whether both members led to the same server when they last responded.
 bool IsSameServer(const Member& a, const Member& b);
 
+// The indexes of the standby's limits that are lower than the leader's. Its replay stops where the leader raised one.
+std::vector<std::size_t> LowerLimits(const Member& standby, const Member& leader);
+
 // Updates a member with the result of an SQL poll.
 void RecordPoll(Member& member, const SqlLook& look, PollTime time);
 

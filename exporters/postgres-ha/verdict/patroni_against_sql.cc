@@ -53,15 +53,6 @@ Tri CloseEnough(const Member& m, const PatroniConfig& config, const WalRing& wri
 
 Prospect Unless(Tri is_so, const Cause& why_not) { return {is_so, is_so.IsNo() ? &why_not : nullptr}; }
 
-// Its recovery stops where the leader raised one of them, and it goes on only after a restart.
-bool HasLowerLimits(const Members& members, const Member& standby) {
-  const Member* leader = nullptr;  // also one that is gone
-  for (auto& [id, m] : members)
-    if (m.writes.last_writable && (!leader || m.writes.last_writable->end > leader->writes.last_writable->end)) leader = &m;
-  if (!leader || leader->server.limits.size() != standby.server.limits.size()) return false;
-  return !std::equal(standby.server.limits.begin(), standby.server.limits.end(), leader->server.limits.begin(), std::greater_equal<>());
-}
-
 Prospect OfListed(const Members& members, const MemberId& id, const Roles& roles, const PatroniConfig* config,
                   const WalRing& written, bool standby_cluster) {
   const Member& m = members.at(id);
@@ -85,6 +76,13 @@ Prospect OfListed(const Members& members, const MemberId& id, const Roles& roles
 }
 
 }  // namespace
+
+bool HasLowerLimits(const Members& members, const Member& standby) {
+  const Member* leader = nullptr;  // also one that is gone
+  for (auto& [id, m] : members)
+    if (m.writes.last_writable && (!leader || m.writes.last_writable->end > leader->writes.last_writable->end)) leader = &m;
+  return leader && !LowerLimits(standby, *leader).empty();
+}
 
 Tri Runs(const PatroniMember& m) {
   if (IsOneOf(m.state, {"running", "streaming", "in archive recovery"})) return true;

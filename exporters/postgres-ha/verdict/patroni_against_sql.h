@@ -28,6 +28,9 @@ std::optional<int> FailoverCandidates(const Members& members, const Roles& roles
                                       const std::string& site, const PatroniConfig* config,
                                       const WalRing& written, const Now& now);
 
+// Whether a limit of the standby is lower than on the last leader. Its recovery then goes on only after a restart.
+bool HasLowerLimits(const Members& members, const Member& standby);
+
 // Whether Patroni would promote a member, and if not, why.
 struct Prospect {
   Tri promoted;

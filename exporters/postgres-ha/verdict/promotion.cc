@@ -144,6 +144,8 @@ const MemberSnapshot* BestForManualPromotion(const ClusterSnapshot& cluster,
   const MemberSnapshot* best = nullptr;
   for (auto& m : cluster.members) {
     const bool is_standby = m.id != cluster.last_leader && m.RespondsAsStandby() && m.IsDistinct();
+    // A promotion shuts down a standby whose replay has stopped at a higher limit.
+    if (cluster.leader() != nullptr && !LowerLimits(m, *cluster.leader()).empty()) continue;
     if (is_standby && available(m) && (best == nullptr || rank(m) < rank(*best))) best = &m;
   }
   return best;

@@ -3,6 +3,7 @@
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
 
 namespace {
@@ -38,7 +39,7 @@ const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m)
   const bool lacks_wal = m.lag.loss_seconds > cluster.options.objectives.replication_lag_seconds;
   if (health != nullptr && health->replay_paused) {
     const bool is_harmless = activity->has_receiver && !lacks_wal && !ServesReadRoute(cluster, m);
-    return is_harmless ? cause::kReplayPausedSafely : cause::kReplayPaused;
+    return CauseOfPause(cluster, m, is_harmless);
   }
   if (activity->replay_conflict) return cause::kReplayBlocked;
   if (!lacks_wal) return cause::kReplaySlow;
@@ -54,14 +55,24 @@ bool IsBrokenSpare(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
          });
 }
 
+// A lower limit explains the lag, whatever else the standby reports.
+Causes OfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  Causes causes = OfLowerLimits(cluster, m);
+  const SiteSnapshot& site = cluster.leading_site();
+  const bool was_last_candidate = !causes.empty() && site.failover_candidates == 0 && site.SharesClusterWith(m.id.site);
+  if (causes.empty()) causes.push_back({&CauseOfLag(cluster, m), m.label, Diagnosis::Lag{*m.lag.replay_seconds}});
+  const bool is_only_missing = !m.responds || IsBrokenSpare(cluster, m);
+  for (auto& found : causes)
+    found.judged_as = was_last_candidate ? &cause::kNoCandidate : is_only_missing ? &cause::kFewMembers : nullptr;
+  return causes;
+}
+
 Causes OfStandby(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   Causes causes;
-  if (m.lags) {
-    const bool is_only_missing = !m.responds || IsBrokenSpare(cluster, m);
-    causes.push_back({&CauseOfLag(cluster, m), m.label, Diagnosis::Lag{*m.lag.replay_seconds},
-                      is_only_missing ? &cause::kFewMembers : nullptr});
-  }
-  if (m.lag.diverged_bytes > 0) causes.push_back({&cause::kHistoryDiverged, m.label});
+  if (m.lag.diverged_bytes > 0)
+    causes.push_back({&cause::kHistoryDiverged, m.label});
+  else if (m.lags)
+    causes = OfLag(cluster, m);
   if (m.RespondsAsStandby() && m.canary.up == false && m.canary.failure) {
     if (const Answer answer = m.canary.failure->answer; IsTimeout(answer))
       causes.push_back({&cause::kStandbyHangs, m.label});
@@ -80,7 +91,8 @@ Causes OfMissingCandidates(const ClusterSnapshot& cluster) {
     if (!m.prospect || !site.SharesClusterWith(m.id.site)) continue;
     expects_standby = true;
     const Cause* why_not = m.prospect->why_not;
-    if (m.RespondsAsStandby() && why_not != nullptr && cause::ConcernsCandidate(*why_not))
+    const bool has_diverged = m.lag.diverged_bytes > 0;
+    if (m.RespondsAsStandby() && !has_diverged && why_not != nullptr && cause::ConcernsCandidate(*why_not))
       causes.push_back({why_not, m.label});
   }
   if (causes.empty() && expects_standby) causes.push_back({&cause::kNoCandidate});

@@ -50,6 +50,8 @@ std::optional<Prospect> ProspectOf(const MemberSnapshot& m, const ClusterSnapsho
     if (site.paused()) return Prospect{false, &cause::kPaused};
   } else if (!lists.empty() && !site.awaits_list) {
     return Prospect{false, &cause::kUnlisted};
+  } else if (m.RespondsAsStandby() && HasLowerLimits(from.members.all(), m)) {
+    return Prospect{false, &cause::kLowerLimits};
   } else if (site.failover_time && m.RespondsAsStandby()) {
     // The configuration declares another failover manager. Only a standby that is fed without delay counts.
     const bool streams = m.sql->receiving_timeline || IsStreamedTo(m, cluster.now.at) || cluster.state.up == false;

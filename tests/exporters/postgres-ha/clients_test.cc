@@ -431,7 +431,7 @@ TEST(Levels, PausedReplayIsATicketOnceTheReadRouteLeadsElsewhere) {
     c.Post(RouteEyeName("on-premise", RouteKind::kReadOnly, true), "",
            RouteLook{RouteKind::kReadOnly, true, t < 10 ? c.standby : c.leader});
   });
-  EXPECT_THAT(c.Causes(), Contains(&cause::kReplayPausedSafely));
+  EXPECT_THAT(c.Causes(), Contains(&cause::kReplayPausedSafelyUnverified));
 }
 
 TEST(Levels, StandbyClusterHasTheFaultsOfItsServers) {

@@ -25,7 +25,7 @@ inline Rows Recorded(const std::string& text) {
 }
 
 inline std::vector<absl::StatusOr<Rows>> PrimaryAnswers() {
-  return {Recorded("100|3|on|ANY 1 (pg2)|on|replica|134217728|1073741824|t|NULL|t|1795379000.25|NULL"),
+  return {Recorded("100|3|on|ANY 1 (pg2)|on|replica|134217728|1073741824|t|NULL|t|1795379000.25|NULL|f"),
           Recorded("active|shop|2|1795379420.5\nidle|shop|7|NULL\n"
                    "idle in transaction|billing|1|1795379301.125\n"
                    "active||1|1795379426.5\nfastpath function call|NULL|1|NULL"),
@@ -37,7 +37,7 @@ inline std::vector<absl::StatusOr<Rows>> PrimaryAnswers() {
 }
 
 inline std::vector<absl::StatusOr<Rows>> StandbyAnswers() {
-  return {Recorded("100|3|on||on|replica|134217728|NULL|t|f|t|NULL|300"),
+  return {Recorded("100|3|on||on|replica|134217728|NULL|t|f|t|NULL|300|f"),
           Recorded("active|sentinel_exporter|1|NULL\nidle|shop|1|NULL"),
           Recorded("0|0|NULL|NULL"), Recorded(""), Recorded("reports|NULL|38797312|NULL|NULL|1"),
           Recorded("t|1795379426.803964")};

@@ -10,7 +10,7 @@ namespace show_details_test {
 
 TEST(Details, MissingRightsLeaveTheRestComplete) {
   auto answers = PrimaryAnswers();
-  answers[0] = Recorded("100|3|on||on|replica|0|NULL|t|NULL|f|1795379000|NULL");
+  answers[0] = Recorded("100|3|on||on|replica|0|NULL|t|NULL|f|1795379000|NULL|f");
   Samples samples;
   auto status = ShowDetails(answers, false, samples);
   EXPECT_TRUE(absl::IsPermissionDenied(status));

@@ -1,0 +1,104 @@
+// Tests which fact explains a standby that does not keep up, and what is known of one that does not respond.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "tests/exporters/postgres-ha/replay.h"
+#include "tests/support/report.h"
+
+namespace standby_faults_test {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+const std::vector<long long> kLimits = {100, 8, 10, 0, 64};
+
+// pg1 leads, and pg2 and pgc1 follow it.
+struct Cluster {
+  explicit Cluster(DataSetOptions options) : set(std::move(options)) {
+    for (auto& [name, look] : sql) {
+      look.limits = kLimits;
+      look.activity = Activity{.has_receiver = look.in_recovery};
+    }
+  }
+  // The leader writes all the time.
+  void Play(int seconds, const std::function<void(long long written)>& each_second) {
+    for (int second = 0; second < seconds; ++second) {
+      sql["pg1"].position = *sql["pg1"].position + 100;
+      each_second(*sql["pg1"].position);
+      for (int poll = 0; poll < 4; ++poll, at += 0.25)
+        for (auto& [name, look] : sql) DeliverSql(set, name, at, 0, look);
+    }
+  }
+  void PauseReplay(bool has_recovery_target = false) {
+    sql["pg2"].health = ServerHealth{.replay_paused = true, .has_recovery_target = has_recovery_target};
+    Play(20, [&](long long written) { sql["pg2"].received = written; });
+  }
+  std::vector<std::string> Causes() const {
+    std::vector<std::string> causes;
+    for (auto& found : CausesOf(set.Snapshot(NowAt(at))))
+      causes.push_back(found.who + " " + std::string(found.cause->name) + " " + std::string(found.Judged().alert));
+    return causes;
+  }
+  Report Page() const { return Describe(set, NowAt(at)); }
+
+  DataSet set;
+  std::map<std::string, SqlLook> sql = {{"pg1", Primary(1000)}, {"pg2", Standby(1000)}, {"pgc1", Standby(1000)}};
+  double at = 0;
+};
+
+TEST(LowerLimits, ReplaceThePauseAndNameTheSetting) {
+  const std::string names[] = {"max_connections", "max_worker_processes", "max_wal_senders",
+                               "max_prepared_transactions", "max_locks_per_transaction"};
+  for (std::size_t limit = 0; limit < kLimits.size(); ++limit) {
+    DataSetOptions options = OneSite();
+    options.sites[0].failover_time = std::chrono::seconds(60);
+    Cluster c(options);
+    ++c.sql["pg1"].limits[limit];
+    c.PauseReplay();
+    EXPECT_THAT(c.Causes(), ElementsAre("pg2 data_old PostgresReplicationLag"));
+    const Report page = c.Page();
+    EXPECT_THAT(RowOf(page.now, "Why"), HasSubstr(names[limit] + " is lower than on the leader"));
+    EXPECT_THAT(RowOf(page.now, "Do now"), HasSubstr("Raise each of these settings"));
+    EXPECT_EQ(page.next.survival, Survival::kNo);
+    EXPECT_THAT(RowOf(page.next, "If PostgreSQL on pg1 fails"), Not(HasSubstr("must promote")));
+  }
+}
+
+TEST(LowerLimits, HigherOnesAreNoFault) {
+  Cluster c(OneSite());
+  ++c.sql["pg2"].limits[0];
+  c.Play(20, [&](long long written) { c.sql["pg2"].position = written; });
+  EXPECT_THAT(c.Causes(), testing::IsEmpty());
+}
+
+TEST(PausedReplay, IsResumedOnlyIfNothingElseCanHavePausedIt) {
+  for (const std::string_view doubt : {"", "recovery target", "leader restarted since", "limits unknown"}) {
+    Cluster c(OneSite());
+    c.sql["pg2"].replayed_unix_seconds = 500;
+    if (doubt == "leader restarted since") c.sql["pg1"].start_unix_seconds = 600;
+    if (doubt == "limits unknown") c.sql["pg1"].limits.clear();
+    c.PauseReplay(doubt == "recovery target");
+    EXPECT_THAT(c.Causes(), ElementsAre("pg2 replay_paused PostgresNeedsAttention")) << doubt;
+    EXPECT_THAT(RowOf(c.Page().now, "Do now"),
+                testing::StartsWith(doubt.empty() ? "Run pg_wal_replay_resume()" : "Read in its log"))
+        << doubt;
+  }
+}
+
+TEST(Divergence, ReplacesTheLag) {
+  Cluster c(OneSite());
+  c.sql["pg1"].timeline = 2;
+  PatroniLook history;
+  history.history =
+      std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0, .leader = "pg1"}};
+  Deliver(c.set, EvidenceOf("patroni", kOnPremise, 0, 0, history));
+  c.Play(20, [](long long) {});
+  EXPECT_THAT(c.Causes(), ElementsAre("pg2 diverged PostgresMemberDiverged"));
+  EXPECT_EQ(c.Page().tables.at(0).rows.at(1).at(1).text, "Replica, diverged from the leader");
+}
+
+}  // namespace standby_faults_test
