@@ -534,6 +534,8 @@ const Cause* Of(Answer answer) {
                                 "PostgresNobodyLooking",
                                 FaultLevel::kDefect,
                                 "PostgresStandbyMissing"};
+  static const Cause expired{"new_sessions",      kCertificateExpired.is,  kCertificateExpired.do_now, "",
+                             FaultLevel::kDefect, "PostgresStandbyMissing"};
   static const Cause limited{"limited",
                              "has no connection left for the exporter's user",
                              "Raise the connection limit of the exporter's role or database.",
@@ -572,7 +574,7 @@ const Cause* Of(Answer answer) {
     case Answer::kFailing:
       return &failing;
     case Answer::kBadCertificate:
-      return &kCertificateExpired;
+      return &expired;
     case Answer::kDenied:
       return &denied;
     case Answer::kDistrusted:

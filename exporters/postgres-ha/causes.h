@@ -82,7 +82,7 @@ extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait
 extern const Cause kNoCandidate, kSiteWithoutStandby, kRpoAtRisk, kHistoryDiverged, kStandbyHangs, kStandbyRefuses,
     kFewMembers, kFewMembersOfStandbyCluster, kProxyMismatch, kCommitsWouldWait;
 
-// Why a poll failed, or null if it succeeded.
+// Why a poll failed, or null if it succeeded. It is always a defect, because the member may be a standby.
 const Cause* Of(Answer answer);
 
 }  // namespace cause

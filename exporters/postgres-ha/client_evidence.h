@@ -20,7 +20,13 @@ struct LockQueue {
   std::optional<double> transaction_seconds = {};
 };
 
-// What the sessions of a server are doing. Without pg_monitor, only `has_receiver` is known.
+// A session through which a server streams to a physical standby.
+struct WalSender {
+  std::string name;                                      // The standby's application_name.
+  std::optional<long long> flushed = {}, replayed = {};  // As the standby has reported. Absent without pg_monitor.
+};
+
+// What the sessions of a server are doing. Without pg_monitor, only `has_receiver` and the senders' names are known.
 struct Activity {
   std::optional<LockQueue> lock_queue = {};  // The longest one.
   bool slots_exhausted = false;              // Only reserved connections are left.
@@ -28,6 +34,7 @@ struct Activity {
   bool replay_conflict = false;              // A standby's replay waits for a query.
   std::optional<long long> logins = {};      // So far. It is read only while the exporter distrusts the server.
   bool has_other_roles = false;              // Some client's session is certainly not the exporter's.
+  std::vector<WalSender> senders = {};
 };
 
 // Why a role or a database that has open sessions admits no further one.

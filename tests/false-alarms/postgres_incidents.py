@@ -405,3 +405,44 @@ def pg_healthy_new_authority(scene: Scene) -> None:
     authority.issue(server.host)
     server.sql("select pg_reload_conf()")
     scene.client = server.writer(persistent=False, sslmode="verify-full", sslrootcert=authority.file)
+
+
+# Standbys that only the exporter cannot reach
+
+def watch_with_short_rpo(scene: Scene, *servers: Postgres, login: Optional[Settings] = None) -> None:
+    """A loss that grew would exceed the objective early in the set-up."""
+    config = postgres_config(members_entry(*servers, query_timeout="2s"), login=login, objectives={"rpo": "10s"})
+    scene.watch("postgres-ha", config, servers[0].writer(persistent=False))
+    until("the lag is known", lambda: len(scene.exporter.scrape().all("postgres_ha_prospective_loss_seconds")) == len(servers) - 1)
+
+
+@setup(warns="PostgresStandbyMissing", cause="new_sessions", up=1, seconds=70)
+def pg_incident_standby_certificate_expires(scene: Scene) -> None:
+    """Only the standby's certificate expires, and the standby restarts."""
+    authority = Authority(scene.observer)
+    first, second = scene.machines("db1 db2", "postgres")
+    leader = Postgres(first, tls_settings(authority.issue(first)))
+    standby = Postgres(second, tls_settings(authority.issue(second)), follows=leader)
+    watch_with_short_rpo(scene, leader, standby, login={"sslmode": "verify-full", "sslrootcert": authority.file})
+    authority.issue(second, expires_in_seconds=-60)
+    standby.start()
+
+
+@setup(warns="PostgresStandbyMissing", cause="silent", up=1, seconds=60)
+def pg_incident_standby_behind_firewall(scene: Scene) -> None:
+    """A firewall hides a standby and its cascading standby, neither of which streams under its member's name."""
+    leader = Postgres(scene.machine("db1", "postgres"))
+    relay = Postgres(scene.machine("db2", "postgres"), {"cluster_name": "main"}, follows=leader)
+    last = Postgres(scene.machine("db3", "postgres"), {"cluster_name": "main"}, follows=relay)
+    watch_with_short_rpo(scene, leader, relay, last)
+    for standby in relay, last:
+        standby.host.drop(f"to {scene.observer.address}")
+
+
+@setup(pages="PostgresRpoAtRisk", cause="rpo_at_risk", up=1, seconds=45)
+def pg_incident_standby_loses_power(scene: Scene) -> None:
+    """The only standby loses power, and the leader still lists it as streaming."""
+    leader = Postgres(scene.machine("db1", "postgres"))
+    standby = Postgres(scene.machine("db2", "postgres"), follows=leader)
+    watch_with_short_rpo(scene, leader, standby)
+    standby.host.lose_power()

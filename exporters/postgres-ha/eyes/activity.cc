@@ -3,6 +3,7 @@
 #include <cmath>
 #include <map>
 #include <set>
+#include <sstream>
 
 namespace {
 
@@ -14,7 +15,12 @@ constexpr Statement kActivitySummary = {
     " (select pid from pg_catalog.pg_stat_get_wal_receiver()) is not null,"
     " bool_or(backend_type = 'startup' and"
     "   (wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%')),"
-    " count(distinct usesysid) filter (where backend_type = 'client backend') > 1"
+    " count(distinct usesysid) filter (where backend_type = 'client backend') > 1,"
+    // A logical subscriber has a database, and pg_receivewal replays nothing. Without pg_monitor, the state is null.
+    " (select string_agg(concat_ws(' ', coalesce(w.flush_lsn - '0/0'::pg_lsn, -1),"
+    "     coalesce(w.replay_lsn - '0/0'::pg_lsn, -1), s.application_name), chr(10))"
+    "   from pg_catalog.pg_stat_get_wal_senders() w, pg_catalog.pg_stat_get_activity(w.pid) s"
+    "   where s.datid is null and (w.state is null or w.replay_lsn is not null))"
     " from pg_catalog.pg_stat_get_activity(null)"};
 
 // Returns one row for each waiting session and each session that blocks it. pg_blocking_pids() briefly stops the
@@ -100,6 +106,18 @@ std::optional<LockQueue> LongestQueue(const std::vector<Row>& rows) {
   return longest;
 }
 
+std::vector<WalSender> ParseSenders(const std::string& text) {
+  const auto known = [](long long position) { return position < 0 ? std::nullopt : std::optional(position); };
+  std::vector<WalSender> senders;
+  std::istringstream lines(text);
+  for (long long flushed = 0, replayed = 0; lines >> flushed >> replayed;) {
+    std::string name;
+    std::getline(lines.ignore(), name);
+    senders.push_back({name, known(flushed), known(replayed)});
+  }
+  return senders;
+}
+
 bool HasColumns(const absl::StatusOr<Rows>& answer, std::size_t columns) {
   return answer.ok() && (answer->rows.empty() || answer->rows[0].size() == columns);
 }
@@ -109,14 +127,15 @@ bool HasColumns(const absl::StatusOr<Rows>& answer, std::size_t columns) {
 std::vector<Statement> ActivityStatements() { return {kActivitySummary, kLockWaits}; }
 
 std::optional<Activity> ReadActivity(std::span<const absl::StatusOr<Rows>> answers) {
-  if (!HasColumns(answers[0], 4) || answers[0]->rows.empty() || !HasColumns(answers[1], kLockColumns))
+  if (!HasColumns(answers[0], 5) || answers[0]->rows.empty() || !HasColumns(answers[1], kLockColumns))
     return std::nullopt;
   const Row& summary = answers[0]->rows[0];
   return Activity{.lock_queue = LongestQueue(answers[1]->rows),
                   .slots_exhausted = summary[0] == "t",
                   .has_receiver = summary[1] == "t",
                   .replay_conflict = summary[2] == "t",
-                  .has_other_roles = summary[3] == "t"};
+                  .has_other_roles = summary[3] == "t",
+                  .senders = ParseSenders(summary[4].value_or(""))};
 }
 
 const Statement& LoginBarriersStatement() { return kLoginBarriers; }

@@ -1,6 +1,4 @@
 // The metrics of replication lag, and of what a failover would lose.
-#include <algorithm>
-
 #include "common/metric_table.h"
 #include "exporters/postgres-ha/page/show_parts.h"
 
@@ -40,18 +38,14 @@ const MetricTable<ReplicationLag, 3> kLag(
 
 void ShowLag(const ClusterSnapshot& snapshot, Samples& out) {
   const std::string& cluster = snapshot.options.name;
-  std::map<std::string, double> least_loss;  // By site.
   for (auto& m : snapshot.members) {
     const ReplicationLag& lag = m.lag;
     const std::array<std::string_view, 3> labels = {cluster, m.id.site, m.label};
     kLag.Add(out, labels, lag);
     if (lag.replay_bytes) out.Add(kLagBytes, {cluster, m.id.site, m.label, "replay"}, *lag.replay_bytes);
     if (lag.receive_bytes) out.Add(kLagBytes, {cluster, m.id.site, m.label, "receive"}, *lag.receive_bytes);
-    if (lag.loss_seconds) {
-      double& least = least_loss.try_emplace(m.id.site, *lag.loss_seconds).first->second;
-      least = std::min(least, *lag.loss_seconds);
-    }
     if (lag.diverged_bytes) out.Add(kDiverged, labels, *lag.diverged_bytes > 0);
   }
-  for (auto& [site, seconds] : least_loss) out.Add(kSiteProspect, {cluster, site}, seconds);
+  for (auto& site : snapshot.sites)
+    if (const auto seconds = LeastLossOn(snapshot, site.name)) out.Add(kSiteProspect, {cluster, site.name}, *seconds);
 }

@@ -285,7 +285,7 @@ SurvivalCard NextCard(const ClusterSnapshot& cluster, const std::vector<Forecast
 std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster) {
   std::vector<ServerOnMachine> servers;
   for (auto& m : cluster.members) {
-    if (m.retired || !m.Fresh(cluster.now.at)) continue;
+    if (m.retired || !m.Fresh(cluster.now.at) || m.lag.is_fed_unseen) continue;
     const PollOutcome outcome = MetBy(m.sql.value().answer);
     servers.push_back({MachineOf(m.address.host), outcome == PollOutcome::kSilent || outcome == PollOutcome::kClosed});
   }

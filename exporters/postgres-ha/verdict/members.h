@@ -65,6 +65,14 @@ struct WalProgress {
   std::optional<long long> furthest() const { return std::max(received, replayed); }
 };
 
+// What the other servers report about their streams to a standby that does not respond. See RecordFeeds().
+struct Feed {
+  bool has_own_name = false;  // A sender has had the member's name, so no sender with another name serves it.
+  std::optional<Instant> seen_at = {};  // Absent unless a stream may lead to it now.
+  bool is_measured = false;        // The positions are those of that stream.
+  std::optional<long long> flushed = {}, replayed = {};  // It has at least this much. They are kept when the stream ends.
+};
+
 // A member's record as a primary.
 struct WriteRecord {
   std::optional<PollTime> last_writable;  // Once this is set, the member may be the leader, whatever its site.
@@ -101,6 +109,7 @@ struct Member {
   PollRecord poll;
   ServerIdentity server;
   WalProgress wal;
+  Feed feed;
   WriteRecord writes;
   StopSigns stop;
   PatroniRecord patroni;

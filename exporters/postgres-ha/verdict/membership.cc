@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/endpoint/host_port.h"
+#include "exporters/postgres-ha/verdict/feeds.h"
 #include "exporters/postgres-ha/verdict/patroni_against_sql.h"
 
 namespace {
@@ -73,6 +74,7 @@ ClusterIdentity::Change Membership::ObserveSql(const MemberId& id, const SqlLook
   }
   member.poll.fresh_for = FreshFor(options_, id.site);
   RecordPoll(member, look, time);
+  if (look.activity || look.answer != Answer::kAnswered) RecordFeeds(members_, time.end);
   if (look.answer != Answer::kAnswered) return ClusterIdentity::Change::kNone;
 
   const auto change = identity_.Observe(id, LabelOf(members_, id) == last_leader, members_, options_, lists_, time.end);

@@ -35,7 +35,8 @@ std::optional<bool> AnswersAsStandby(const MemberId& id, const Member& m, const 
   if (!m.sql) return std::nullopt;
   const Answer answer = m.sql->answer;  // kAnswered: too long ago, or another data set
   const PollOutcome met = MetBy(answer);
-  if (answer == Answer::kAnswered || answer == Answer::kFull || IsRefusal(met) || met == PollOutcome::kLocalError)
+  if (answer == Answer::kAnswered || answer == Answer::kFull || answer == Answer::kBadCertificate || IsRefusal(met) ||
+      met == PollOutcome::kLocalError)
     return std::nullopt;
   // An address that never led anywhere from here may be right for others, and so may one where we do not get in while the
   // leader still streams there. One that lets us in and is silent is frozen: the leader notices that a minute later.

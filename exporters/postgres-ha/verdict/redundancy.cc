@@ -111,12 +111,10 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   if (site.unmonitored != nullptr) return {};
   int known = 0;
   bool has_idle_disconnected = false;  // Without writes, no lag reveals it.
-  std::optional<double> least_loss;
   for (auto& m : cluster.members) {
     if (m.id.site != site.name || m.retired) continue;
     ++known;
     has_idle_disconnected |= IsDisconnected(cluster, m) && !m.lags;
-    if (const auto loss = m.lag.loss_seconds) least_loss = std::min(*loss, least_loss.value_or(*loss));
   }
   const std::string who = cluster.sites.size() > 1 ? "site " + site.name : "";
   Causes causes;
@@ -125,7 +123,8 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
     causes.push_back({&cause::kSiteWithoutStandby, who});
   else if (site.expected_members > known || has_idle_disconnected)
     causes.push_back({&cause::kFewMembers, who});
-  if (least_loss > cluster.options.rpo_objective_seconds) causes.push_back({&cause::kRpoAtRisk, who});
+  if (LeastLossOn(cluster, site.name) > cluster.options.rpo_objective_seconds)
+    causes.push_back({&cause::kRpoAtRisk, who});
   if (site.paused()) causes.push_back({&cause::kPaused, who});
   return causes;
 }
@@ -165,7 +164,7 @@ bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   return std::ranges::any_of(cluster.members, [&](const MemberSnapshot& m) {
     if (m.id.site != site.name || m.retired) return false;
     const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
-    return m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at);
+    return m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at) || m.lag.is_fed_unseen;
   });
 }
 

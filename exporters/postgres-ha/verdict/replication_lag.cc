@@ -4,6 +4,25 @@
 
 namespace {
 
+// A standby that keeps up has confirmed all WAL that is older than this.
+constexpr double kKeepsUpSeconds = 5;
+// The senders are read every two seconds.
+constexpr Duration kFeedHolds = std::chrono::seconds(10);
+
+// A server keeps the sender to a failed standby until wal_sender_timeout, but that sender's position stands still.
+bool IsFedUnseen(const Member& m, const WalRing& written, Instant now) {
+  const Feed& feed = m.feed;
+  if (m.Answers(now) || !feed.seen_at || now - *feed.seen_at > kFeedHolds) return false;
+  return !feed.is_measured || written.LagSeconds(feed.flushed.value_or(0), *feed.seen_at) <= kKeepsUpSeconds;
+}
+
+// The senders of a standby that does not respond are unknown, so it may feed the others on its site.
+bool MayBeFedUnseen(const MemberId& id, const Members& members, const WalRing& written, Instant now) {
+  return !members.at(id).Answers(now) && std::ranges::any_of(members, [&](auto& other) {
+    return other.first.site == id.site && IsFedUnseen(other.second, written, now);
+  });
+}
+
 // Returns where the member's history left the leader's, or nothing if they are the same as far as is known. Histories
 // differ if the timelines do, or if the member is a second primary or shares a remote site with one.
 std::optional<Range> ForkOf(const MemberId& id, const Members& members, const FailoverHistory& history) {
@@ -46,6 +65,8 @@ ReplicationLag LagOf(const MemberId& id, const Members& members, const FailoverH
   if (found == members.end() || id == history.leader() || m.server.foreign) return lag;
   const Member& leader = found->second;
   if (IsSameServer(m, leader)) return lag;  // A server cannot lag behind itself, or diverge from itself.
+  lag.is_fed_unseen = IsFedUnseen(m, written, now);
+  if (MayBeFedUnseen(id, members, written, now)) return lag;
   const bool leader_visible =
       leader.writes.last_writable && now - leader.writes.last_writable->end < leader.poll.fresh_for;
 
@@ -59,13 +80,26 @@ ReplicationLag LagOf(const MemberId& id, const Members& members, const FailoverH
     return seconds == 0 && !leader_visible ? std::nullopt : seconds;
   };
 
-  lag.replay_seconds = seconds_behind(m.wal.replayed);
+  const auto replayed = m.Answers(now) ? m.wal.replayed : std::max(m.wal.replayed, m.feed.replayed);
+  const auto furthest = m.Answers(now) ? m.wal.furthest() : std::max(m.wal.furthest(), m.feed.flushed);
+  lag.replay_seconds = seconds_behind(replayed);
   if (lag.replay_seconds) {
-    lag.replay_bytes = bytes_behind(*m.wal.replayed);
+    lag.replay_bytes = bytes_behind(*replayed);
     if (m.sql->answer == Answer::kAnswered && m.sql->received) lag.receive_bytes = bytes_behind(*m.sql->received);
   }
-  lag.loss_seconds = seconds_behind(m.wal.furthest());
-  if (lag.loss_seconds) lag.loss_bytes = bytes_behind(*m.wal.furthest());
+  lag.loss_seconds = seconds_behind(furthest);
+  if (lag.loss_seconds) lag.loss_bytes = bytes_behind(*furthest);
   if (m.Answers(now) && history.tenure()) lag.diverged_bytes = DivergedBytes(m, leader, fork, written.last_position());
   return lag;
+}
+
+std::optional<double> LeastLossOn(const ClusterSnapshot& cluster, const std::string& site) {
+  std::optional<double> least;
+  bool has_unseen = false;
+  for (auto& m : cluster.members) {
+    if (m.id.site != site || m.retired) continue;
+    has_unseen = has_unseen || m.lag.is_fed_unseen;
+    if (const auto loss = m.lag.loss_seconds) least = std::min(*loss, least.value_or(*loss));
+  }
+  return has_unseen && least > kKeepsUpSeconds ? std::nullopt : least;
 }

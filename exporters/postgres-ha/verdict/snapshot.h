@@ -19,6 +19,8 @@
 
 // How far a member is behind the leader, or beyond the leader's history. Absent values are unknown.
 struct ReplicationLag {
+  // The member does not respond to the exporter, but a server streams to it. Its lag is then unknown.
+  bool is_fed_unseen = false;
   // The seconds keep growing while the standby or its link is down.
   std::optional<double> replay_seconds, replay_bytes;
   std::optional<double> receive_bytes;
@@ -136,6 +138,9 @@ struct ClusterSnapshot {
   bool FollowsLeaderElsewhere() const;  // Then it is no fault that nothing is known about writes.
   std::vector<const MemberSnapshot*> MembersInSiteOrder() const;
 };
+
+// What a failover to the site's best standby would lose, in seconds. Absent if that is unknown.
+std::optional<double> LeastLossOn(const ClusterSnapshot& cluster, const std::string& site);
 
 class Availability;
 struct WriteChecks;

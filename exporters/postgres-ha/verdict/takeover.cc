@@ -96,7 +96,7 @@ bool IsOutsideLeadersCluster(const ClusterSnapshot& cluster, const SiteSnapshot&
 
 // A former leader that Patroni has demoted is in recovery too, but has no upstream server.
 bool HasUpstream(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
-  if (!m.responds) return IsStreamedTo(m, cluster.now.at);
+  if (!m.responds) return m.lag.is_fed_unseen;
   const Activity* activity = m.activity.At(cluster.now.at);
   return m.sql->in_recovery &&
          (m.sql->receiving_timeline || m.sql->archive_fed || (activity != nullptr && activity->has_receiver));
@@ -108,7 +108,9 @@ bool IsSetUpAsStandby(const ClusterSnapshot& cluster, const SiteSnapshot& site) 
   const auto was_no_standby = [](const MemberSnapshot& m) { return m.sql && !m.wal.replayed; };
   if (site.patroni.empty() && !AnyOnSite(cluster, site, was_no_standby)) return true;
   const auto lacks_upstream = [&](const MemberSnapshot& m) { return m.sql && !HasUpstream(cluster, m); };
-  return !IsSilent(cluster, site) && !AnyOnSite(cluster, site, lacks_upstream);
+  const auto has_upstream = [&](const MemberSnapshot& m) { return HasUpstream(cluster, m); };
+  return (!IsSilent(cluster, site) || AnyOnSite(cluster, site, has_upstream)) &&
+         !AnyOnSite(cluster, site, lacks_upstream);
 }
 
 }  // namespace

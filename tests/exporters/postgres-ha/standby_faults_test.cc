@@ -4,6 +4,8 @@
 
 #include <map>
 
+#include "exporters/postgres-ha/eyes/client_eyes.h"
+#include "tests/exporters/postgres-ha/recorded_answers.h"
 #include "tests/exporters/postgres-ha/replay.h"
 #include "tests/support/report.h"
 
@@ -99,6 +101,68 @@ TEST(Divergence, ReplacesTheLag) {
   c.Play(20, [](long long) {});
   EXPECT_THAT(c.Causes(), ElementsAre("pg2 diverged PostgresMemberDiverged"));
   EXPECT_EQ(c.Page().tables.at(0).rows.at(1).at(1).text, "Replica, diverged from the leader");
+}
+
+DataSetOptions WithShortRpo() {
+  DataSetOptions options = TwoSites();
+  options.rpo_objective_seconds = 15;
+  return options;
+}
+
+// pgc1 stops responding, while `upstream` streams to it under the application_name `name`.
+void PlayUnreached(Cluster& c, Answer answer, const std::string& upstream, const std::string& name) {
+  const auto stream = [&](long long written) {
+    c.sql["pg2"].position = written;
+    c.sql["pg1"].activity->senders = {{name == "pgc1" ? "pg2" : name, written, written}};
+    c.sql["pg2"].activity->senders.clear();
+    c.sql[upstream].activity->senders.push_back({name, written, written});
+  };
+  c.Play(2, stream);
+  c.sql["pgc1"] = Failed(answer);
+  c.Play(20, stream);
+}
+
+constexpr char kLossOfCloud[] = R"(prospective_loss_seconds{pg_cluster="sentinel",target_site="cloud")";
+
+TEST(UnreachedStandby, IsNeitherALossNorAnOutageWhateverTheAnswer) {
+  for (int number = 1; number <= static_cast<int>(Answer::kDistrusted); ++number) {
+    for (auto [upstream, name] : {std::pair("pg1", "pgc1"), {"pg2", "pgc1"}, {"pg1", "walreceiver"}}) {
+      SCOPED_TRACE(testing::Message() << "answer " << number << ", from " << upstream << " as " << name);
+      const auto answer = static_cast<Answer>(number);
+      Cluster c(WithShortRpo());
+      PlayUnreached(c, answer, upstream, name);
+      EXPECT_THAT(c.Causes(), ElementsAre("pgc1 " + std::string(cause::Of(answer)->name) + " PostgresStandbyMissing"));
+      const Report page = c.Page();
+      EXPECT_EQ(page.now.grade, Grade::kWarn);
+      EXPECT_EQ(page.tables.at(0).rows.at(2).at(2).text, "");
+      EXPECT_THAT(page.failed_machines, testing::IsEmpty());
+      EXPECT_THAT(PageOf(c.set, c.at), Not(HasSubstr(kLossOfCloud)));
+    }
+  }
+}
+
+TEST(UnreachedStandby, LagsFromItsLastConfirmationOnceTheStreamStallsOrEnds) {
+  for (const std::string name : {"pgc1", "walreceiver"}) {
+    for (bool sender_remains : {true, false}) {
+      Cluster c(WithShortRpo());
+      PlayUnreached(c, Answer::kNoHandshake, "pg1", name);
+      if (!sender_remains) c.sql["pg1"].activity->senders.pop_back();
+      c.Play(20, [&](long long written) { c.sql["pg2"].position = written; });
+      EXPECT_NEAR(LagSeconds(c.set, {"cloud", "pgc1"}, NowAt(c.at)).value_or(0), 20, 1);
+      EXPECT_THAT(c.Causes(), Contains("site cloud rpo_at_risk PostgresRpoAtRisk"));
+      EXPECT_THAT(PageOf(c.set, c.at), HasSubstr(kLossOfCloud));
+    }
+  }
+}
+
+TEST(UnreachedStandby, SendersAreReadWithAndWithoutPositions) {
+  Rows summary = Recorded("f|f|NULL|t|NULL");
+  summary.rows[0][4] = "2048 1024 main standby\n-1 -1 \n-1 -1 pg3";
+  const std::vector<absl::StatusOr<Rows>> answers = {summary, Recorded("")};
+  EXPECT_THAT(
+      ReadActivity(answers).value().senders,
+      ElementsAre(testing::FieldsAre("main standby", 2048, 1024), testing::FieldsAre("", std::nullopt, std::nullopt),
+                  testing::FieldsAre("pg3", std::nullopt, std::nullopt)));
 }
 
 }  // namespace standby_faults_test
