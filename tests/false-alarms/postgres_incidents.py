@@ -3,7 +3,7 @@ import time
 from typing import Any, Optional
 
 from rig.certificates import Authority
-from rig.patroni import SHORT_TIMEOUTS, Cluster
+from rig.patroni import SHORT_TIMEOUTS, WRITE_PORT, Cluster
 from rig.postgres import (PASSWORD, POOLER_PORT, TRUST, Postgres, Settings, add_pgbouncer, hold_sessions, members_entry,
                           postgres_config, sql, sql_in_background, tls_settings)
 from rig.waiting import http, repeat, until
@@ -446,3 +446,35 @@ def pg_incident_standby_loses_power(scene: Scene) -> None:
     standby = Postgres(scene.machine("db2", "postgres"), follows=leader)
     watch_with_short_rpo(scene, leader, standby)
     standby.host.lose_power()
+
+
+# Standby clusters
+
+def watch_standby_cluster(scene: Scene, names: str, check: str) -> None:
+    """The write proxy of the second site, whose members have these names, sends `check` to their Patroni."""
+    store = scene.machine("store")
+    home = Cluster([scene.machine("db1", "postgres")], store=[store], proxies=[store], routes={"primary": (WRITE_PORT, "GET /leader")})
+    home.start()
+    members, proxy = scene.machines(names, "postgres"), scene.machine("proxy")
+    upstream = {"host": home.members[0].address, "port": 5432, "create_replica_methods": ["basebackup"]}
+    away = Cluster(members, store=[store], scope="away", settings=SHORT_TIMEOUTS | {"standby_cluster": upstream},
+                   local_settings={member.name: {"postgresql": {"basebackup": {"checkpoint": "fast"}}} for member in members},
+                   proxies=[proxy], routes={"primary": (WRITE_PORT, check)})
+    for member in members:
+        away.start_patroni(member)
+        until(member.name + " streams", lambda: sql(member.address, "select from pg_stat_wal_receiver where status = 'streaming'"))
+    away.start_proxy(proxy)
+    entries = [cluster.exporter_entry() | {"name": "shop", "site": site} for site, cluster in (("home", home), ("away", away))]
+    scene.watch("postgres-ha", postgres_config(*entries), home.client())
+
+
+@setup(up=1, quiet="PostgresHaproxyMismatch PostgresNeedsAttention", seconds=45)
+def pg_healthy_standby_leader_in_write_proxy(scene: Scene) -> None:
+    """Each site's HAProxy checks /leader, which the leader of a standby cluster passes too."""
+    watch_standby_cluster(scene, "db2", "GET /leader")
+
+
+@setup(warns="PostgresHaproxyMismatch", cause="proxy_mismatch", up=1, seconds=45)
+def pg_incident_replica_in_write_proxy(scene: Scene) -> None:
+    """The write proxy of a standby cluster leads to a plain replica."""
+    watch_standby_cluster(scene, "db2 db3", "GET /replica")

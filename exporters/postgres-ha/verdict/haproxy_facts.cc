@@ -44,6 +44,15 @@ std::optional<bool> MismatchOf(const HaproxyStatus::Server& server, const Member
   return std::nullopt;
 }
 
+// A standby site's write proxy may lead to its standby leader, so that clients there can connect before a promotion.
+// That is wrong if the proxy also leads to another server, because writes then succeed only by chance.
+bool AwaitsPromotion(const HaproxyStatus::Server& server, const Members::value_type& member, const std::string& site,
+                     const HaproxyLook& look) {
+  const auto serves = [&](const HaproxyServer& other) { return other.proxy == server.proxy && other.up.IsYes() && !other.spare; };
+  return server.for_writes && member.first.site == site && IsStandbyLeader(member.second) &&
+         std::ranges::count_if(look.servers, serves) == 1;
+}
+
 // A check that is under way hides the HTTP status of the previous one, which still holds.
 HaproxyLook WithFinishedChecks(HaproxyLook look, const HaproxyLook& before) {
   for (auto& server : look.servers) {
@@ -116,6 +125,8 @@ std::vector<HaproxyStatus> HaproxyFacts::Status(const DataSetOptions& options, c
         if (auto member = MemberOf(server, site.name, members); member != members.end()) {
           status.member = LabelOf(members, member->first);
           status.mismatch = MismatchOf(status, *member, site, haproxy, roles);
+          if (status.mismatch == true && server.up.IsYes() && AwaitsPromotion(status, *member, site.name, seen->second.look))
+            status.mismatch = false;
         }
         all.back().servers.push_back(std::move(status));
       }

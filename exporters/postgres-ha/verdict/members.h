@@ -128,6 +128,9 @@ bool IsSameServer(const Member& a, const Member& b);
 // The indexes of the standby's limits that are lower than the leader's. Its replay stops where the leader raised one.
 std::vector<std::size_t> LowerLimits(const Member& standby, const Member& leader);
 
+// Whether Patroni last listed the member as the leader of a standby cluster, which passes the check of /leader.
+inline bool IsStandbyLeader(const Member& m) { return m.patroni.entry && m.patroni.entry->role == "standby_leader"; }
+
 // Updates a member with the result of an SQL poll.
 void RecordPoll(Member& member, const SqlLook& look, PollTime time);
 
@@ -143,6 +146,7 @@ struct Landing {
   };
   Kind kind = Kind::kUnknown;
   std::string member = {};  // The label, for kMember.
+  std::string standby_leader_of = {};  // The member's site, if it leads the standby cluster there.
 };
 
 // Who answers by SQL now, and whether it takes writes; nobody else is in it.

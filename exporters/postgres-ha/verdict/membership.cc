@@ -319,7 +319,7 @@ Landing Membership::LandedOn(const SqlLook& look) const {
   bool all_identified = true;
   for (auto& [id, m] : members_) {
     if (m.server.start_unix_seconds == look.start_unix_seconds && !m.server.foreign && !IsAlias(id, m.poll.last.end))
-      return {Landing::Kind::kMember, LabelOf(members_, id)};
+      return {Landing::Kind::kMember, LabelOf(members_, id), IsStandbyLeader(m) ? id.site : ""};
     all_identified = all_identified && m.server.start_unix_seconds > 0;
   }
   return {all_identified ? Landing::Kind::kUnlisted : Landing::Kind::kUnknown};

@@ -95,6 +95,12 @@ RouteState Routes::StateOf(const std::string& site, const RouteLook& look, const
   return LandsRight(look.route, accepts, look.landed) ? RouteState::kOk : RouteState::kWrongRole;
 }
 
+// A standby site's write port may lead to its standby leader, unless clients have no other port to write through.
+bool Routes::AwaitsPromotion(const std::string& site, const Landing& landed_on, const std::string& leading) const {
+  if (landed_on.standby_leader_of != site) return false;
+  return options_.sites.size() == 1 || !Candidates(RouteKind::kReadWrite, leading).contains(RouteEyeName(site, RouteKind::kReadWrite, true));
+}
+
 // Only a new session proves what a client meets that connects now.
 Result Routes::ProvenBy(const RouteLook& look, bool right) {
   const SqlLook& landed = look.landed;
@@ -151,7 +157,8 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   if (watched == watched_.end() || judged == judged_.end()) return false;
   if (look.landed.answer == Answer::kLocalError) return false;
   RoutePolls& w = watched->second;
-  const RouteState state = StateOf(e.member.site, look, landed_on);
+  const bool awaits_promotion = look.route == RouteKind::kReadWrite && AwaitsPromotion(e.member.site, landed_on, leading);
+  const RouteState state = awaits_promotion ? RouteState::kOk : StateOf(e.member.site, look, landed_on);
   bool right = state == RouteState::kOk, edge = w.state && right != w.right;
   Account(w, state, e);
   w.right = right;

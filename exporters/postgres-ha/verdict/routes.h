@@ -92,6 +92,7 @@ class Routes {
     FailureWindow window = {};
   };
   RouteState StateOf(const std::string& site, const RouteLook& look, const Landing& landed_on) const;
+  bool AwaitsPromotion(const std::string& site, const Landing& landed_on, const std::string& leading) const;
   bool IsMerelySlow(const Evidence& e, const RouteLook& look) const;
   static Result ProvenBy(const RouteLook& look, bool right);
   void Account(RoutePolls& watched, RouteState state, const Evidence& evidence) const;
