@@ -49,7 +49,8 @@ struct Split : Replay {
   }
 
   bool SaysForeign() const {
-    return std::ranges::any_of(Status().now.rows, [](auto& row) { return row.second.find("different data set") != std::string::npos; });
+    return std::ranges::any_of(Status().now.rows,
+                               [](auto& row) { return row.second.find("different data set") != std::string::npos; });
   }
 
   Info former = Holding(100, MasterInfo());
@@ -60,7 +61,10 @@ struct Split : Replay {
 TEST(SplitBrainRestart, TheFormerMasterRemainsASecondMaster) {
   const std::map<std::string, std::function<void(Split&)>> forms = {
       {"it was cut off", [](Split&) {}},
-      {"it has many more keys by now", [](Split& split) { split.former.databases = {{0, 5000}}; }},
+      {"it has many more keys by now",
+       [](Split& split) {
+         split.former.databases = {{0, 5000}};
+       }},
       {"it has restarted", [](Split& split) { split.former = Holding(100, MasterInfo(0, "c", "restarted")); }},
       {"it has restarted empty", [](Split& split) { split.former = Holding(0, MasterInfo(0, "c", "restarted")); }},
       {"its successor has forgotten it", [](Split& split) { split.successor.second_replication_id = "later"; }}};
