@@ -251,6 +251,7 @@ SiteSummary SummarizeSites(std::vector<Reporter>& reporters) {
     if (!consequences.failed_elsewhere.empty())
       card.rows.emplace_back("Also not healthy", ListOf(consequences.failed_elsewhere) + ".");
   }
-  std::ranges::stable_partition(summary.cards, [](auto& card) { return card.grade == Grade::kDown; });
+  std::stable_partition(summary.cards.begin(), summary.cards.end(),
+                        [](auto& card) { return card.grade == Grade::kDown; });
   return summary;
 }
