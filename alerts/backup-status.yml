@@ -40,7 +40,7 @@ groups:
             .Labels.state }}{{ end }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good.
-            The exporter's status page shows the reason. Fix it, and start the backup again.
+            The exporter's status page shows the reason, and what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           dashboard_url: >-

@@ -42,7 +42,7 @@ RULES: list[Rule] = [
             }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""",
         description="""
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may
-            be good. The exporter's status page shows the reason. Fix it, and start the backup again.""",
+            be good. The exporter's status page shows the reason, and what to do.""",
         dashboard=OVERVIEW),
 
     define("backup:first_overdue_seconds", """

@@ -28,7 +28,7 @@ BackupFailed:
   dashboard: sentinel-ha-overview
   description: >-
     The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good. The
-    exporter's status page shows the reason. Fix it, and start the backup again.
+    exporter's status page shows the reason, and what to do.
 BackupMissed:
   dashboard: sentinel-ha-overview
   description: >-
