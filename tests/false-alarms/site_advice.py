@@ -139,7 +139,7 @@ def site_advice_site_lost_and_back(scene: Scene) -> None:
     """The leader's site loses power. The operator promotes the other one, and follows the procedure to its end."""
     sites = lose_site(scene)
     home, cloud = sites.home, sites.cloud
-    await_service_page(scene, lambda card: "cloud" in card and "stopped" in card)
+    await_service_page(scene, lambda card: "Site cloud serves the users" in card and "stopped" in card)
 
     del home.services["patroni"]  # Step 5.
     home.boot()

@@ -30,10 +30,11 @@ class TwoSites:
         self.zone = Zone(network.machine("names"), ttl_seconds=2)
         self.zone.point(RECORD, PUBLIC_ADDRESSES["on-premise"])
         follows = {"host": self.home.address, "port": 5432, "primary_slot_name": "cloud"}
-        self.clusters = {
-            "on-premise": Cluster([self.home], [self.home], settings=SHORT_TIMEOUTS | {"slots": {"cloud": {"type": "physical"}}}),
-            "cloud": Cluster([self.cloud], [self.cloud], settings=SHORT_TIMEOUTS | {"standby_cluster": follows},
-                             local_settings={self.cloud.name: {"postgresql": {"basebackup": {"checkpoint": "fast"}}}})}
+        settings = {"on-premise": {"slots": {"cloud": {"type": "physical"}}}, "cloud": {"standby_cluster": follows}}
+        # pg_rewind would copy the lock file of a socket in the data directory.
+        local = {"postgresql": {"basebackup": {"checkpoint": "fast"}, "parameters": {"unix_socket_directories": ""}}}
+        self.clusters = {site: Cluster([machine], [machine], settings=SHORT_TIMEOUTS | settings[site], local_settings={machine.name: local})
+                         for site, machine in self.machines.items()}
         self.clusters["on-premise"].start()
         start_etcd([self.cloud])
         self.clusters["cloud"].start_patroni(self.cloud)
