@@ -113,6 +113,12 @@ bool IsSetUpAsStandby(const ClusterSnapshot& cluster, const SiteSnapshot& site) 
          !AnyOnSite(cluster, site, lacks_upstream);
 }
 
+// While no known member leads, a site whose Patroni runs or is set up to lead may be the one that is taking over.
+bool IsLedFromElsewhere(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  if (cluster.state.up == true) return !cluster.state.holder.empty();
+  return !cluster.postgres.last_holder().empty() && !site.reported.responds.IsYes() && !IsConfiguredToLead(site);
+}
+
 }  // namespace
 
 bool IsSilent(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
@@ -166,9 +172,10 @@ bool MayLeadOnceStarted(const ClusterSnapshot& cluster, const SiteSnapshot& site
   return IsOutsideLeadersCluster(cluster, site) && !IsSetUpAsStandby(cluster, site);
 }
 
-// An exporter without a past knows only that the first site normally leads.
 bool IsFormerLeadersSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   const auto has_led = [](const MemberSnapshot& m) { return m.writes.last_writable.has_value(); };
+  if (!IsLedFromElsewhere(cluster, site)) return false;
+  // An exporter without a past knows only that the first site normally leads.
   return MayLeadOnceStarted(cluster, site) &&
          (site.name == cluster.sites.at(0).name || IsConfiguredToLead(site) || AnyOnSite(cluster, site, has_led));
 }

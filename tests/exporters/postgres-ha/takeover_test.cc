@@ -324,6 +324,18 @@ TEST(Takeover, DemotedSiteMustNotGetItsEtcdBackUntilItIsAStandby) {
   EXPECT_THAT(sites.Causes(), Not(Contains("former_leader_site on-premise")));
 }
 
+TEST(Takeover, SiteThatIsTakingOverIsNoFormerLeader) {
+  Sites sites;
+  sites["pgc1"].sql = Failed(Answer::kDenied);
+  sites.Run(10);
+  sites.LoseFirstSite();
+  sites.Run(30);
+  sites["pgc1"].role = "leader";
+  sites["pgc1"].state = "starting";
+  EXPECT_THAT(sites.Run(30), Not(Contains("former_leader_site")));
+  EXPECT_EQ(sites.Page().now.grade, Grade::kDown);
+}
+
 TEST(Takeover, SilentStandbySiteIsNoFormerLeader) {
   Sites sites;
   sites.Run(10);
