@@ -95,6 +95,13 @@ Causes OfRejectingPort(const ClusterSnapshot& cluster, RouteKind kind) {
   return {};
 }
 
+// A proxy needs switch_time to find a new leader, and may need longer to drop the old one.
+bool IsRouteSwitching(const ClusterSnapshot& cluster) {
+  const auto& outages = cluster.postgres.outages();
+  return !outages.empty() && cluster.now.unix_seconds - outages.back().end_unix_seconds <
+                                 2 * Seconds(cluster.leading_site().route_switch_time);
+}
+
 Causes OfPort(const ClusterSnapshot& cluster, RouteKind kind) {
   const auto service = cluster.routes.services.find(kind);
   if (service == cluster.routes.services.end()) return {};
@@ -104,7 +111,7 @@ Causes OfPort(const ClusterSnapshot& cluster, RouteKind kind) {
   const Diagnosis::Since since{port.down_unix_seconds};
   if (kind == RouteKind::kReadOnly) return {{&cause::kReadPortFails, "read port", since}};
   Causes causes = {{&cause::kWritePortFails, "write port", since}};
-  Append(causes, OfWritePort(cluster));
+  if (!IsRouteSwitching(cluster)) Append(causes, OfWritePort(cluster));
   if (causes.back().cause == &cause::kPortLeadsAstray)
     for (auto& found : causes) found.judged_as = &cause::kPortLeadsAstray;
   return causes;

@@ -350,6 +350,23 @@ TEST(NamedCauses, WritePortNamesWhatHaproxyReports) {
   }
 }
 
+TEST(NamedCauses, WritePortIsNotBlamedWhileItFollowsAFailover) {
+  Cluster c;
+  c.options.sites[0].routes = {{RouteKind::kReadWrite, "proxy", 5000}};
+  const auto poll_port = [&](int) {
+    c.Post(RouteEyeName("on-premise", RouteKind::kReadWrite, true), "",
+           RouteLook{RouteKind::kReadWrite, true, c.leader});
+  };
+  c.Play(5, poll_port);
+  c.leader = Standby(1000, 1, 9);
+  c.Play(5, poll_port);
+  c.standby = Primary(1000, 2);
+  c.Play(8, poll_port);
+  EXPECT_THAT(c.Causes(), ElementsAre(&cause::kWritePortFails));
+  c.Play(8, poll_port);
+  EXPECT_THAT(c.Causes(), ElementsAre(&cause::kWritePortFails, &cause::kPortLeadsAstray));
+}
+
 TEST(NamedCauses, WritePortWithoutHaproxyHasACauseToo) {
   struct Case {
     Answer answer;
