@@ -287,7 +287,9 @@ std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members) {
     if (m.retired || !m.Fresh(cluster.now.at) || m.lag.is_fed_unseen) continue;
     const PollOutcome outcome = MetBy(m.sql.value().answer);
-    servers.push_back({MachineOf(m.address.host), outcome == PollOutcome::kSilent || outcome == PollOutcome::kClosed});
+    const bool has_no_route = m.sql->answer == Answer::kNoNetwork && m.poll.conclusive;
+    servers.push_back({MachineOf(m.address.host),
+                       has_no_route || outcome == PollOutcome::kSilent || outcome == PollOutcome::kClosed});
   }
   return FailedMachines(servers);
 }

@@ -86,6 +86,7 @@ TEST(PostgresReport, NamesTheErrorOfNewSessions) {
 
 TEST(PostgresReport, NamesAMachineThatDoesNotRespond) {
   EXPECT_THAT(After(Primary(1000), Failed(Answer::kTimeout)).failed_machines, testing::ElementsAre("10.0.0.2"));
+  EXPECT_THAT(After(Primary(1000), Failed(Answer::kNoNetwork)).failed_machines, testing::ElementsAre("10.0.0.2"));
   EXPECT_THAT(After(Primary(1000), Denied()).failed_machines, testing::IsEmpty());
 }
 
