@@ -58,8 +58,8 @@ const Finding kFindings[] = {
       "SitesDown"}},
     {R"(ha_cause_level_info{cause_level!="note"})",
      "{{$labels.is}}",
-     {"BackupNeedsAttention", "PiholeNeedsAttention", "PostgresNeedsAttention", "RedisNeedsAttention",
-      "SiteNeedsAttention"}},
+     {"BackupNeedsAttention", "PiholeNeedsAttention", "PostgresNeedsAttention", "PostgresStandbyMissing",
+      "RedisNeedsAttention", "SiteNeedsAttention"}},
     {"backup_last_run_exit_code{} > 0", "exit status {{$value}}", {"BackupFailed"}},
     {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}", {"BackupFailed"}},
     {"backup_place_state{} == 1", "{{$labels.state}}", {"BackupPlaceUnreadable"}},
@@ -119,6 +119,7 @@ std::vector<std::string> FindingsOf(const Alert& alert, const QueryAt& query) {
       const bool is_named = !about.empty() && about != alert.subject;
       texts.insert((is_named ? about + ": " : "") + FillPlaceholders(finding.text, series.labels, series.last()).text);
     }
+    for (const std::string& known : findings) texts.erase(known);  // Two metrics have the causes.
     findings.insert(findings.end(), texts.begin(), texts.end());
   }
   findings.resize(std::min(findings.size(), kMaxFindings));

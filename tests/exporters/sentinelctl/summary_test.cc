@@ -85,6 +85,12 @@ TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
             "orders: Patroni is paused");
 }
 
+TEST(Summary, ListsACauseOnceIfTwoMetricsHaveIt) {
+  const Alert alert{.name = "PostgresStandbyMissing", .priority = "P2", .subject = "orders"};
+  const auto query = [](const std::string&) { return std::vector{Cause({{"who", "pg1"}, {"is", "it lags"}})}; };
+  EXPECT_THAT(FindingsOf(alert, query), testing::ElementsAre("pg1: it lags"));
+}
+
 TEST(Summary, ListsAtMostTwentyFindings) {
   std::vector<Series> causes;
   for (int i = 100; i < 200; ++i) causes.push_back(Cause({{"is", std::to_string(i)}}));
