@@ -135,7 +135,10 @@ absl::Status AddLostSite(const Prometheus& prometheus, Incident& incident) {
 
 const Alert* BrokenLinkOf(const Incident& incident) {
   const auto link = std::ranges::find(incident.pages, "SiteLinkDown", &Alert::name);
-  return link == incident.pages.end() ? nullptr : &*link;
+  if (link == incident.pages.end()) return nullptr;
+  // The alert keeps firing for a while after the site has been lost, too.
+  const bool is_lost = incident.lost_site && incident.lost_site->ongoing && incident.lost_site->name == link->subject;
+  return is_lost ? nullptr : &*link;
 }
 
 bool IsDetailOfSite(const Alert& alert, const Incident& incident) {
