@@ -107,62 +107,119 @@ groups:
           time()
           * group by (namespace, env, environment, team, scope) (
             (
-              (
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_replace(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and time() - timestamp(ha_cause_info) < 90,
-                    "target_site", "$1", "who", "(.+)"
-                  )
+              group by (namespace, env, environment, team, scope, target_site) (
+                label_replace(
+                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                  and time() - timestamp(ha_cause_info) < 90,
+                  "target_site", "$1", "who", "(.+)"
                 )
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
               )
-              or (
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_replace(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and time() - timestamp(ha_cause_info) < 90,
-                    "target_site", "$1", "who", "(.+)"
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              unless on (namespace, env, environment, team, target_site) (
+                (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 0
+              )
+            )
+            or (
+              (
+                (
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    label_replace(
+                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                      and time() - timestamp(ha_cause_info) < 90,
+                      "target_site", "$1", "who", "(.+)"
+                    )
                   )
-                )
-                and on (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, scope) (
-                    ha_open_outage_seconds{service="postgres",exported_service=""}
-                  ) <= 180
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  (
+                  and on (namespace, env, environment, team, scope) (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_open_outage_seconds{service="postgres",exported_service=""}
+                    ) <= 180
+                  )
+                  and on (namespace, env, environment, team, target_site) (
                     (
-                      group by (namespace, env, environment, team, target_site) (
-                        site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
-                      )
-                      and on (namespace, env, environment, team, target_site) (
-                        postgres_ha_member_up or redis_sentinel_node_site_info
-                      )
-                      unless on (namespace, env, environment, team, target_site) (
-                        (
-                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                          and time() - timestamp(site_check_failure_info) < 90
-                        )
-                        or (
-                          max by (namespace, env, environment, team, job, instance, target_site) (
-                            site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                            and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                      (
+                        group by (namespace, env, environment, team, target_site) (
+                          site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                          or (
+                            site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                            and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                           )
-                          unless (
+                        )
+                        and on (namespace, env, environment, team, target_site) (
+                          postgres_ha_member_up or redis_sentinel_node_site_info
+                        )
+                        unless on (namespace, env, environment, team, target_site) (
+                          (
+                            site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                            and time() - timestamp(site_check_failure_info) < 90
+                          )
+                          or (
                             max by (namespace, env, environment, team, job, instance, target_site) (
-                              site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
-                            )
-                            <= max by (namespace, env, environment, team, job, instance, target_site) (
                               site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              and on (namespace, env, environment, team, job, instance, target_site, check)
-                                site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                            )
+                            unless (
+                              max by (namespace, env, environment, team, job, instance, target_site) (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                              )
+                              <= max by (namespace, env, environment, team, job, instance, target_site) (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                and on (namespace, env, environment, team, job, instance, target_site, check)
+                                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              )
                             )
                           )
                         )
+                      )
+                      or (
+                        group by (namespace, env, environment, team, target_site) (
+                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        )
+                        and on (namespace, env, environment, team, target_site)
+                          group by (namespace, env, environment, team, scope, target_site) (
+                            label_replace(
+                              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                              and time() - timestamp(ha_cause_info) < 90,
+                              "target_site", "$1", "who", "(.+)"
+                            )
+                          )
+                        unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                       )
                     )
-                    or (
+                    unless on (namespace, env, environment, team, target_site) (
+                      group by (namespace, env, environment, team, target_site) (
+                        (
+                          (
+                            postgres_ha_member_state{state=~"primary|read_only|standby"}
+                            and time() - timestamp(postgres_ha_member_state) < 90
+                          ) == 1
+                        )
+                        or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                        or (
+                          redis_sentinel_node_site_info
+                          and on (namespace, env, environment, team, master_name, node) (
+                            (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                          )
+                        )
+                      )
+                      or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+                    )
+                  )
+                )
+                or (
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    label_replace(
+                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                      and time() - timestamp(ha_cause_info) < 90,
+                      "target_site", "$1", "who", "(.+)"
+                    )
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_open_outage_seconds{service="postgres",exported_service=""}
+                    ) <= 45
+                  )
+                  and on (namespace, env, environment, team, target_site) (
+                    (
                       group by (namespace, env, environment, team, target_site) (
                         postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                       )
@@ -176,96 +233,51 @@ groups:
                         )
                       unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                     )
-                  )
-                  unless group by (namespace, env, environment, team, target_site) (
-                    (
-                      (
-                        postgres_ha_member_state{state=~"primary|read_only|standby"}
-                        and time() - timestamp(postgres_ha_member_state) < 90
-                      ) == 1
-                    )
-                    or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
                     or (
-                      redis_sentinel_node_site_info
-                      and on (namespace, env, environment, team, master_name, node) (
-                        (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
-                      )
-                    )
-                  )
-                )
-              )
-              or (
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_replace(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and time() - timestamp(ha_cause_info) < 90,
-                    "target_site", "$1", "who", "(.+)"
-                  )
-                )
-                and on (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, scope) (
-                    ha_open_outage_seconds{service="postgres",exported_service=""}
-                  ) <= 45
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  (
-                    group by (namespace, env, environment, team, target_site) (
-                      postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                    )
-                    and on (namespace, env, environment, team, target_site)
-                      group by (namespace, env, environment, team, scope, target_site) (
-                        label_replace(
-                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                          and time() - timestamp(ha_cause_info) < 90,
-                          "target_site", "$1", "who", "(.+)"
-                        )
-                      )
-                    unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
-                  )
-                  or (
-                    (
                       (
-                        group by (namespace, env, environment, team, scope, target_site) (
-                          label_replace(
-                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                            and time() - timestamp(ha_cause_info) < 90,
-                            "target_site", "$1", "who", "(.+)"
-                          )
-                        )
-                        * on (namespace, env, environment, team, scope) group_left ()
-                          max by (namespace, env, environment, team, scope) (
-                            (
-                              ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
-                              - on (namespace, env, environment, team, job, instance) group_left ()
-                                max by (namespace, env, environment, team, job, instance) (
-                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                )
+                        (
+                          group by (namespace, env, environment, team, scope, target_site) (
+                            label_replace(
+                              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                              and time() - timestamp(ha_cause_info) < 90,
+                              "target_site", "$1", "who", "(.+)"
                             )
-                            or ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                          )
+                          * on (namespace, env, environment, team, scope) group_left ()
+                            max by (namespace, env, environment, team, scope) (
+                              (
+                                ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                                - on (namespace, env, environment, team, job, instance) group_left ()
+                                  max by (namespace, env, environment, team, job, instance) (
+                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                  )
+                              )
+                              or ha_open_outage_start_timestamp_seconds{service="postgres",exported_service=""}
+                            )
+                        )
+                        >= on (namespace, env, environment, team, target_site) group_left ()
+                          max by (namespace, env, environment, team, target_site) (
+                            (
+                              (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                - on (namespace, env, environment, team, job, instance) group_left ()
+                                  max by (namespace, env, environment, team, job, instance) (
+                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                  )
+                              )
+                              or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                            ) - 2
                           )
                       )
-                      >= on (namespace, env, environment, team, target_site) group_left ()
-                        max by (namespace, env, environment, team, target_site) (
-                          (
-                            (
-                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              - on (namespace, env, environment, team, job, instance) group_left ()
-                                max by (namespace, env, environment, team, job, instance) (
-                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                )
-                            )
-                            or site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                          ) - 2
-                        )
+                      unless on (namespace, env, environment, team, target_site)
+                        site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
                     )
-                    unless on (namespace, env, environment, team, target_site)
-                      site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
                   )
                 )
               )
-            )
-            and on (namespace, env, environment, team, target_site) (
-              (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 1
+              and on (namespace, env, environment, team, target_site) (
+                (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 1
+              )
             )
           )
 
@@ -1066,6 +1078,33 @@ groups:
             )
           )
 
+      # No exporter sees the leader or anything else on its site, so it is unknown how far a standby is behind.
+      - record: postgres:leader_out_of_reach
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster) (
+            label_replace(
+              group by (namespace, env, environment, team, scope, target_site) (
+                label_replace(
+                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                  and time() - timestamp(ha_cause_info) < 90,
+                  "target_site", "$1", "who", "(.+)"
+                )
+              ),
+              "pg_cluster", "$1", "scope", "(.+)"
+            )
+          )
+          unless (
+            max by (namespace, env, environment, team, pg_cluster) (
+              label_replace(
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="postgres",exported_service=""}
+                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                ),
+                "pg_cluster", "$1", "scope", "(.+)"
+              )
+            ) == 1
+          )
+
       # Only the lag beyond recovery_min_apply_delay counts.
       - record: postgres:delayed_on_purpose
         expr: >-
@@ -1090,6 +1129,7 @@ groups:
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
           unless postgres:delayed_on_purpose
+          unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
@@ -1099,10 +1139,6 @@ groups:
             ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
         for: 90s
         keep_firing_for: 2m
@@ -1529,14 +1565,16 @@ groups:
               )
           )
           unless postgres:sites_with_unknown_loss
+          unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
-          unless on (namespace, env, environment, team) (
+          unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
@@ -1628,52 +1666,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - alert: PostgresHungPostmaster
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_canary_session_duration_seconds
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_canary_up and time() - timestamp(postgres_ha_canary_up) < 90
-            ) == 0
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
-            ) == 1
-          )
-          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
-            }}), existing ones are unaffected{{ range printf "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'new_sessions|full|failing',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
-            open a new session yourself.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: PostgresLagUnknown
         expr: >-
           (
@@ -1720,6 +1712,52 @@ groups:
   - name: postgres-ha-normal-2
     interval: 15s
     rules:
+      - alert: PostgresHungPostmaster
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_canary_session_duration_seconds
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_canary_up and time() - timestamp(postgres_ha_canary_up) < 90
+            ) == 0
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+            ) == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
+            }}), existing ones are unaffected{{ range printf "group by (is)
+            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'new_sessions|full|failing',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
+            open a new session yourself.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
       - record: postgres:etcd_healthy:count
         expr: >-
@@ -2018,6 +2056,16 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, scope) (
             postgres:without_verdict and time() - timestamp(postgres:without_verdict) < 90
+          )
+          unless on (namespace, env, environment, team, scope) (
+            group by (namespace, env, environment, team, scope, target_site) (
+              label_replace(
+                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                and time() - timestamp(ha_cause_info) < 90,
+                "target_site", "$1", "who", "(.+)"
+              )
+            )
+            and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
           )
         for: 90s
         keep_firing_for: 2m

@@ -63,60 +63,116 @@ groups:
           time()
           * group by (namespace, env, environment, team, scope) (
             (
-              (
-                redis:master_site and time() - timestamp(redis:master_site) < 90
-                unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                  "scope", "$1", "master_name", "(.+)"
-                )
-                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              redis:master_site and time() - timestamp(redis:master_site) < 90
+              unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                "scope", "$1", "master_name", "(.+)"
               )
-              or (
-                redis:master_site and time() - timestamp(redis:master_site) < 90
-                unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                  "scope", "$1", "master_name", "(.+)"
-                )
-                and on (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, scope) (
-                    ha_open_outage_seconds{service="redis",exported_service=""}
-                  ) <= 180
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  (
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+              unless on (namespace, env, environment, team, target_site) (
+                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+              )
+            )
+            or (
+              (
+                (
+                  redis:master_site and time() - timestamp(redis:master_site) < 90
+                  unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                    redis_sentinel_node_site_info
+                    and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                    "scope", "$1", "master_name", "(.+)"
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_open_outage_seconds{service="redis",exported_service=""}
+                    ) <= 180
+                  )
+                  and on (namespace, env, environment, team, target_site) (
                     (
-                      group by (namespace, env, environment, team, target_site) (
-                        site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
-                      )
-                      and on (namespace, env, environment, team, target_site) (
-                        postgres_ha_member_up or redis_sentinel_node_site_info
-                      )
-                      unless on (namespace, env, environment, team, target_site) (
-                        (
-                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                          and time() - timestamp(site_check_failure_info) < 90
-                        )
-                        or (
-                          max by (namespace, env, environment, team, job, instance, target_site) (
-                            site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                            and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                      (
+                        group by (namespace, env, environment, team, target_site) (
+                          site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                          or (
+                            site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                            and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                           )
-                          unless (
+                        )
+                        and on (namespace, env, environment, team, target_site) (
+                          postgres_ha_member_up or redis_sentinel_node_site_info
+                        )
+                        unless on (namespace, env, environment, team, target_site) (
+                          (
+                            site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                            and time() - timestamp(site_check_failure_info) < 90
+                          )
+                          or (
                             max by (namespace, env, environment, team, job, instance, target_site) (
-                              site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
-                            )
-                            <= max by (namespace, env, environment, team, job, instance, target_site) (
                               site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              and on (namespace, env, environment, team, job, instance, target_site, check)
-                                site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                            )
+                            unless (
+                              max by (namespace, env, environment, team, job, instance, target_site) (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                              )
+                              <= max by (namespace, env, environment, team, job, instance, target_site) (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                and on (namespace, env, environment, team, job, instance, target_site, check)
+                                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              )
                             )
                           )
                         )
+                      )
+                      or (
+                        group by (namespace, env, environment, team, target_site) (
+                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        )
+                        and on (namespace, env, environment, team, target_site)
+                          group by (namespace, env, environment, team, scope, target_site) (
+                            label_replace(
+                              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                              and time() - timestamp(ha_cause_info) < 90,
+                              "target_site", "$1", "who", "(.+)"
+                            )
+                          )
+                        unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                       )
                     )
-                    or (
+                    unless on (namespace, env, environment, team, target_site) (
+                      group by (namespace, env, environment, team, target_site) (
+                        (
+                          (
+                            postgres_ha_member_state{state=~"primary|read_only|standby"}
+                            and time() - timestamp(postgres_ha_member_state) < 90
+                          ) == 1
+                        )
+                        or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                        or (
+                          redis_sentinel_node_site_info
+                          and on (namespace, env, environment, team, master_name, node) (
+                            (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                          )
+                        )
+                      )
+                      or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+                    )
+                  )
+                )
+                or (
+                  redis:master_site and time() - timestamp(redis:master_site) < 90
+                  unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                    redis_sentinel_node_site_info
+                    and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                    "scope", "$1", "master_name", "(.+)"
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_open_outage_seconds{service="redis",exported_service=""}
+                    ) <= 45
+                  )
+                  and on (namespace, env, environment, team, target_site) (
+                    (
                       group by (namespace, env, environment, team, target_site) (
                         postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                       )
@@ -130,98 +186,54 @@ groups:
                         )
                       unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                     )
-                  )
-                  unless group by (namespace, env, environment, team, target_site) (
-                    (
-                      (
-                        postgres_ha_member_state{state=~"primary|read_only|standby"}
-                        and time() - timestamp(postgres_ha_member_state) < 90
-                      ) == 1
-                    )
-                    or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
                     or (
-                      redis_sentinel_node_site_info
-                      and on (namespace, env, environment, team, master_name, node) (
-                        (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
-                      )
-                    )
-                  )
-                )
-              )
-              or (
-                redis:master_site and time() - timestamp(redis:master_site) < 90
-                unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                  "scope", "$1", "master_name", "(.+)"
-                )
-                and on (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, scope) (
-                    ha_open_outage_seconds{service="redis",exported_service=""}
-                  ) <= 45
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  (
-                    group by (namespace, env, environment, team, target_site) (
-                      postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                    )
-                    and on (namespace, env, environment, team, target_site)
-                      group by (namespace, env, environment, team, scope, target_site) (
-                        label_replace(
-                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                          and time() - timestamp(ha_cause_info) < 90,
-                          "target_site", "$1", "who", "(.+)"
-                        )
-                      )
-                    unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
-                  )
-                  or (
-                    (
                       (
                         (
-                          redis:master_site and time() - timestamp(redis:master_site) < 90
-                          unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                            redis_sentinel_node_site_info
-                            and on (namespace, env, environment, team, job, instance, master_name, node) (
-                              redis_sentinel_node_up == 1
-                            ),
-                            "scope", "$1", "master_name", "(.+)"
-                          )
-                        )
-                        * on (namespace, env, environment, team, scope) group_left ()
-                          max by (namespace, env, environment, team, scope) (
-                            (
-                              ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
-                              - on (namespace, env, environment, team, job, instance) group_left ()
-                                max by (namespace, env, environment, team, job, instance) (
-                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                )
+                          (
+                            redis:master_site and time() - timestamp(redis:master_site) < 90
+                            unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                              redis_sentinel_node_site_info
+                              and on (namespace, env, environment, team, job, instance, master_name, node) (
+                                redis_sentinel_node_up == 1
+                              ),
+                              "scope", "$1", "master_name", "(.+)"
                             )
-                            or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                          )
+                          * on (namespace, env, environment, team, scope) group_left ()
+                            max by (namespace, env, environment, team, scope) (
+                              (
+                                ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                                - on (namespace, env, environment, team, job, instance) group_left ()
+                                  max by (namespace, env, environment, team, job, instance) (
+                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                  )
+                              )
+                              or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                            )
+                        )
+                        >= on (namespace, env, environment, team, target_site) group_left ()
+                          max by (namespace, env, environment, team, target_site) (
+                            (
+                              (
+                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                - on (namespace, env, environment, team, job, instance) group_left ()
+                                  max by (namespace, env, environment, team, job, instance) (
+                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                  )
+                              )
+                              or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                            ) - 2
                           )
                       )
-                      >= on (namespace, env, environment, team, target_site) group_left ()
-                        max by (namespace, env, environment, team, target_site) (
-                          (
-                            (
-                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              - on (namespace, env, environment, team, job, instance) group_left ()
-                                max by (namespace, env, environment, team, job, instance) (
-                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                )
-                            )
-                            or site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                          ) - 2
-                        )
+                      unless on (namespace, env, environment, team, target_site)
+                        site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
                     )
-                    unless on (namespace, env, environment, team, target_site)
-                      site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
                   )
                 )
               )
-            )
-            and on (namespace, env, environment, team, target_site) (
-              (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+              and on (namespace, env, environment, team, target_site) (
+                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+              )
             )
           )
 
@@ -255,7 +267,7 @@ groups:
             group by (namespace, env, environment, team, scope, target_site) (
               ha_holder_info{service="redis",exported_service=""}
             )
-            and on (namespace, env, environment, team, target_site)
+            and on (namespace, env, environment, team, target_site) (
               group by (namespace, env, environment, team, target_site) (
                 (
                   (
@@ -271,6 +283,10 @@ groups:
                   )
                 )
               )
+              or group by (namespace, env, environment, team, target_site) (
+                (site_check_up{check!~"public|provider"} and time() - timestamp(site_check_up) < 90) == 1
+              )
+            )
             and on (namespace, env, environment, team, scope) (
               ha_open_outage_seconds{service="redis",exported_service=""} > 45
             )
@@ -305,6 +321,35 @@ groups:
             Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisLostWithSite.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Only for inhibit rules. A Redis that has no node beyond the link keeps all its alerts.
+      - alert: RedisBehindLink
+        expr: >-
+          group by (namespace, env, environment, team, master_name, deployment) (redis_sentinel_deployment_info)
+          and on (namespace, env, environment, team, master_name) (
+            redis_sentinel_node_site_info
+            and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+          )
+        keep_firing_for: 15s
+        labels:
+          severity: none
+          priority: none
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: some of its nodes are behind a broken link{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Alertmanager holds back the alerts on its missing servers and on its failover. SiteLinkDown reports the link.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBehindLink.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-

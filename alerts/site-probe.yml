@@ -834,7 +834,11 @@ groups:
             (
               (
                 group by (namespace, env, environment, team, target_site) (
-                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                  site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                  or (
+                    site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                    and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
+                  )
                 )
                 and on (namespace, env, environment, team, target_site) (
                   postgres_ha_member_up or redis_sentinel_node_site_info
@@ -877,20 +881,23 @@ groups:
                 unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
               )
             )
-            unless group by (namespace, env, environment, team, target_site) (
-              (
+            unless on (namespace, env, environment, team, target_site) (
+              group by (namespace, env, environment, team, target_site) (
                 (
-                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                  and time() - timestamp(postgres_ha_member_state) < 90
-                ) == 1
-              )
-              or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
-              or (
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, master_name, node) (
-                  (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                  (
+                    postgres_ha_member_state{state=~"primary|read_only|standby"}
+                    and time() - timestamp(postgres_ha_member_state) < 90
+                  ) == 1
+                )
+                or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                or (
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, master_name, node) (
+                    (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                  )
                 )
               )
+              or (site_observer_info and time() - timestamp(site_observer_info) < 90)
             )
           )
 
@@ -927,7 +934,8 @@ groups:
             "site_check_cause_info{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check" }} ({{ first . |
             label "check" }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication
-            between the sites has stopped. Check the tunnel from both ends.
+            between the sites has stopped. Check the tunnel from both ends. If SiteDown fires for this site, this no longer
+            applies.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLinkDown.md{{ end }}
           dashboard_url: >-

@@ -17,6 +17,7 @@ SERVERS_RESPOND = """group by (target_site) (
 # The clusters whose leader is on a site where nothing responds.
 SILENT_LEADERS = """group by (scope, target_site) (label_replace(
     fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "$1", "who", "(.+)"))"""
+CHECKS_PASS = 'group by (target_site) (fresh(site_check_up{check!~"public|provider"}) == 1)'
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
 
 # The user's own checks of a site usually go through the link.
@@ -38,15 +39,19 @@ _LEADER_TIMES_OUT = f"""(
     group by (target_site) (postgres_ha_member_state{{state=~"timeout|unreachable"}} == 1)
     and on (target_site) {SILENT_LEADERS}
     unless on (target_site) site_check_up{{{_OWN}}})"""
+# A firewall may also reject the link's packets. The site's own exporter is then out of reach, too.
+_CHECKS_TIME_OUT = f"""group by (target_site) (
+    site_check_failure_info{{{_OWN},reason=~"connect_timeout|unreachable"}}
+    or {_SILENT_CHECKS} and on (target_site) last_over_time(site_observer_info[1d]))"""
 # The sites from which nothing arrives, although they have servers. If such a site serves its users, the link to it is down.
 UNREACHED = f"""(
     (
-      group by (target_site) ({_SILENT_CHECKS})
+      {_CHECKS_TIME_OUT}
       and on (target_site) (postgres_ha_member_up or redis_sentinel_node_site_info)
       unless on (target_site) {_CHECKS_RESPOND}
       or {_LEADER_TIMES_OUT}
     )
-    unless on (target_site) {SERVERS_RESPOND})"""
+    unless on (target_site) ({SERVERS_RESPOND} or fresh(site_observer_info)))"""
 
 
 def behind_link(service: str, silent: str) -> list[Rule]:
@@ -74,9 +79,9 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                 time of the evaluation.""",
             expr=f"""
                 time() * group by (scope) (
-                  (
-                    {silent} and on (target_site) {LINK_DOWN}
-                    or {at_most("link_alert_seconds")} and on (target_site) {UNREACHED}
+                  {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
+                  or (
+                    {at_most("link_alert_seconds")} and on (target_site) {UNREACHED}
                     or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1

@@ -38,12 +38,13 @@ INHIBITIONS = [
                "A Redis that was lost with its whole site has nothing left to repair."),
     Inhibition('alertname="RedisLostWithSite"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
     Inhibition('alertname="SiteLinkDown"',
-               'alertname=~"(Postgres|Redis|Backup|Site).+", priority=~"P1|P2", alertname!~"SiteLinkDown|SiteCertificateExpiring", ' + OURS,
-               ("site",), "A broken link hides all servers of the other site."),
-    Inhibition('alertname="SiteLinkDown"',
-               'alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk'
-               '|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag'
-               '|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"'),
+               'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+", priority=~"P1|P2", ' + OURS, ("site",),
+               "A broken link hides all servers of the other site. What is measured at its public address still counts."),
+    Inhibition('alertname="SiteLinkDown"', 'alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"'),
+    Inhibition('alertname="RedisBehindLink"',
+               'alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking'
+               '|RedisReplicaMissing|RedisSentinelMissing"', ("master_name",)),
+    Inhibition('alertname="RedisBehindLink"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
     Inhibition('alertname="SiteFailoverAwaited"',
                'alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking'
                '|RedisNoSentinelAnswers"', (),

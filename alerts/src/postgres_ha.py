@@ -1,5 +1,5 @@
 """The rules of alerts/postgres-ha.yml."""
-from between_sites import SILENT_LEADERS, behind_link
+from between_sites import LINK_DOWN, SILENT_LEADERS, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -62,7 +62,6 @@ SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
 CUT_OFF = {"SiteLinkDown": "target_site"}
-LINK_DOWN = {"SiteLinkDown": ""}  # A standby falls behind on whichever side of the link it is.
 
 RULES: list[Rule] = [
     freshness("postgres"),
@@ -399,6 +398,12 @@ RULES: list[Rule] = [
         why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
         expr=f"""group by (pg_cluster, member) (postgres:archive_fed or {members_with('cause="replay_paused"')})"""),
     record(
+        "postgres:leader_out_of_reach",
+        why="No exporter sees the leader or anything else on its site, so it is unknown how far a standby is behind.",
+        expr=f"""
+            group by (pg_cluster) (label_replace({SILENT_LEADERS}, "pg_cluster", "$1", "scope", "(.+)"))
+            unless on (pg_cluster) postgres:leader_up:fresh == 1"""),
+    record(
         "postgres:delayed_on_purpose",
         why="Only the lag beyond recovery_min_apply_delay counts.",
         expr="""
@@ -417,7 +422,8 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) postgres:lagging_on_purpose
             unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
-            unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose""",
+            unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose
+            unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
         + member_causes("data_old|lower_limits"),
         description="""
@@ -425,7 +431,7 @@ RULES: list[Rule] = [
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
             receives WAL (link, slot) or only replays it too slowly (a long query, I/O).""",
         dashboard=HEALTH, of="pg_cluster",
-        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | LINK_DOWN),
+        covered_by=NO_LEADER | {"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     record(
         "postgres:healthy_members:count",
@@ -572,7 +578,8 @@ RULES: list[Rule] = [
         expr="""
             postgres:site_prospective_loss_seconds:fresh
             > on (pg_cluster) group_left () postgres:rpo_objective_seconds
-            unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss""",
+            unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss
+            unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="""
             {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
             humanizeDuration }} of writes""",
@@ -581,7 +588,7 @@ RULES: list[Rule] = [
             allows. Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
-        covered_by=NO_LEADER | LINK_DOWN
+        covered_by=NO_LEADER | CUT_OFF
         | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
 
     alert(
@@ -921,7 +928,7 @@ RULES: list[Rule] = [
                 postgres_ha_member_state{state!~"primary|read_only|standby"}) == 1)"""),
     alert(
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr="max by (scope) (postgres:without_verdict)",
+        expr=f"max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})",
         summary="""
             {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |

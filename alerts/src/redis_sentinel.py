@@ -1,7 +1,7 @@
 """The rules of alerts/redis-sentinel.yml."""
 from dataclasses import replace
 
-from between_sites import SERVERS_RESPOND, behind_link
+from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
@@ -124,7 +124,7 @@ RULES: list[Rule] = [
             unless on (target_site) site_http_status_code{{check="public"}}
             unless on (scope, target_site) (
               group by (scope, target_site) (ha_holder_info{{service="redis"}})
-              and on (target_site) {SERVERS_RESPOND}
+              and on (target_site) ({SERVERS_RESPOND} or {CHECKS_PASS})
               and on (scope) ha_open_outage_seconds{{service="redis"}} > scalar(redis:link_check_seconds))"""),
     alert(
         "RedisLostWithSite", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
@@ -135,6 +135,15 @@ RULES: list[Rule] = [
             label_replace(redis:lost_with_its_site, "master_name", "$1", "scope", "(.+)")""",
         summary="{{ $labels.master_name }}: all its nodes are on site {{ $labels.target_site }}, which is down",
         description="Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.",
+        dashboard=FAILOVER, of="master_name"),
+    alert(
+        "RedisBehindLink", FOR_ALERTMANAGER, keep="15s",
+        why="Only for inhibit rules. A Redis that has no node beyond the link keeps all its alerts.",
+        expr=f"""
+            group by (master_name, deployment) (redis_sentinel_deployment_info)
+            and on (master_name) (redis_sentinel_node_site_info and on (target_site) {LINK_DOWN})""",
+        summary="{{ $labels.master_name }}: some of its nodes are behind a broken link",
+        description="Alertmanager holds back the alerts on its missing servers and on its failover. SiteLinkDown reports the link.",
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},

@@ -206,7 +206,8 @@ RULES: list[Rule] = [
             The site responds at its public address, but its servers do not respond from here{{ with printf
             "site_check_cause_info{target_site=%q}" $labels.target_site | query | sortByLabel "check" }} ({{ first . | label "check"
             }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication between the sites has
-            stopped. Check the tunnel from both ends.""",
+            stopped. Check the tunnel from both ends.
+            If SiteDown fires for this site, this no longer applies.""",
         dashboard=FAILOVER),
 
     record(

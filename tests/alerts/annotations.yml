@@ -539,6 +539,9 @@ RedisNoExporter:
   description: >-
     Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and no other
     alert of this rule file can fire. Start the exporter, which also serves the runbook.
+RedisBehindLink:
+  dashboard: sentinel-failover?var-scope={master_name}
+  description: Alertmanager holds back the alerts on its missing servers and on its failover. SiteLinkDown reports the link.
 RedisLostWithSite:
   dashboard: sentinel-failover?var-scope={master_name}
   description: Alertmanager holds back the alerts on this master and its Sentinels. The alert on the site reports the loss.
@@ -717,6 +720,7 @@ SiteLinkDown:
   description: >-
     The site responds at its public address, but its servers do not respond from here. A promotion would create a second
     leader. Replication between the sites has stopped. Check the tunnel from both ends.
+    If SiteDown fires for this site, this no longer applies.
 SiteLost:
   dashboard: sentinel-failover
   description: >-

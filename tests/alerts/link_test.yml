@@ -164,7 +164,7 @@ tests:
               summary: "db: site home or the link to it is down; check by another path that its leader is off before you promote pgc1"
 
   - name: "RedisNoMaster: quiet: a is behind a broken link, b was lost with its whole site; the master of c was on this side of the link,
-      d has a replica to promote, the site of e responds, so does a server of f, and g has no other site"
+      d has a replica to promote, the site of e responds, so does a server of f, g has no other site, and a check of h passes"
     interval: 15s
     input_series:
       - {series: 'ha_service_up{service="redis",scope="db",env="a"}', values: 1x3 0x16 1x30}
@@ -230,13 +230,21 @@ tests:
       - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="g"}', values: 10x60}
       - {series: 'ha_holder_info{service="redis",scope="db",holder="r1",target_site="home",env="g"}', values: 1x60}
       - {series: 'ha_service_up{service="site",scope="home",env="g"}', values: 1x3 0x57}
+      - {series: 'ha_service_up{service="redis",scope="db",env="h"}', values: 1x3 0x16 1x30}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="db",env="h"}', values: _x4 10+15x16 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="redis",scope="db",env="h"}', values: _x4 50x16 stale}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="db",env="h"}', values: 10x60}
+      - {series: 'ha_holder_info{service="redis",scope="db",holder="r1",target_site="home",env="h"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="h"}', values: 1x3 0x57}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="h"}', values: 1x60}
+      - {series: 'site_check_up{target_site="home",check="wiki",env="h"}', values: 1x60}
     promql_expr_test:
       - eval_time: 90s
         expr: 'count by (env) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
         exp_samples: [{labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}, {labels: '{env="e"}', value: 1}, {labels: '{env="g"}', value: 1}]
       - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="RedisNoMaster",alertstate="firing"})'
-        exp_samples: [{labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}, {labels: '{env="e"}', value: 1}, {labels: '{env="f"}', value: 1}, {labels: '{env="g"}', value: 1}]
+        exp_samples: [{labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}, {labels: '{env="e"}', value: 1}, {labels: '{env="f"}', value: 1}, {labels: '{env="g"}', value: 1}, {labels: '{env="h"}', value: 1}]
       - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="SiteLinkDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="c"}', value: 1}]
@@ -300,3 +308,89 @@ tests:
               summary: "a: all its nodes are on site home, which is down (deployment main)"
       - {eval_time: 6m, alertname: RedisNoMaster}
       - {eval_time: 9m, alertname: RedisLostWithSite}
+
+  - name: "SiteLinkDown: not for a, whose own exporter is reached, nor for the refusal of b; c also refuses the scrapes of its exporter; in d,
+      site-probe restarts during the cut"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x60}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="a"}', values: 0+15x60}
+      - {series: 'site_check_failure_info{target_site="home",check="own",reason="connect_timeout",env="a"}', values: _x4 1x56}
+      - {series: 'postgres_ha_member_up{target_site="home",env="a"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x57}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="a"}', values: _x4 1x56}
+      - {series: 'site_observer_info{target_site="home",instance="inside",env="a"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 1x60}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="b"}', values: 0+15x60}
+      - {series: 'site_check_failure_info{target_site="home",check="own",reason="connect_refused",env="b"}', values: _x4 1x56}
+      - {series: 'postgres_ha_member_up{target_site="home",env="b"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1x3 0x57}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: _x4 10+15x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="b"}', values: _x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="b"}', values: _x4 1x56}
+      - {series: 'ha_service_up{service="site",scope="home",env="c"}', values: 1x60}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="c"}', values: 0+15x60}
+      - {series: 'site_check_failure_info{target_site="home",check="own",reason="connect_refused",env="c"}', values: _x4 1x56}
+      - {series: 'postgres_ha_member_up{target_site="home",env="c"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="c"}', values: 1x3 0x57}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="c"}', values: _x4 10+15x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="c"}', values: _x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="c"}', values: _x4 1x56}
+      - {series: 'site_observer_info{target_site="home",instance="inside",env="c"}', values: 1x3 stale}
+      - {series: 'ha_service_up{service="site",scope="home",env="d"}', values: 1x19 stale _ 1x38}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="d"}', values: 0+15x60}
+      - {series: 'site_check_failure_info{target_site="home",check="own",reason="connect_timeout",env="d"}', values: _x4 1x56}
+      - {series: 'postgres_ha_member_up{target_site="home",env="d"}', values: 0x60}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="d"}', values: 1x3 0x57}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="d"}', values: _x4 10+15x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="d"}', values: _x4 1x56}
+      - {series: 'ha_cause_info{service="postgres",scope="db",cause="only_by_hand",env="d"}', values: _x4 1x56}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (env) (ALERTS{alertname="SiteLinkDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="c"}', value: 1}, {labels: '{env="d"}', value: 1}]
+      - eval_time: 6m
+        expr: 'count by (env) (ALERTS{alertname="PostgresPromoteByHand",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresReplicationLag and PostgresNobodyLooking: quiet while the leader of a is behind a broken link; b has both on this side"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteLinkDown",alertstate="firing",target_site="home"}', values: 1x30}
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="home",cause="site_silent"}', values: 1x30}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="a"}', values: 1x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="cloud",member="m"}', values: 1x30}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="a",target_site="cloud",member="m"}', values: 60x30}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="a"}', values: 10x30}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="b"}', values: 1x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="cloud",member="m"}', values: 1x30}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="b",target_site="cloud",member="m"}', values: 60x30}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="b"}', values: 10x30}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresReplicationLag",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+      - eval_time: 4m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "RedisBehindLink: a has a node beyond the link, as one observer knows; b has none, and the site of c is missing; resolves"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="SiteLinkDown",alertstate="firing",target_site="home"}', values: _x4 1x8 stale}
+      - {series: 'redis_sentinel_deployment_info{master_name="a",deployment="main"}', values: 1x30}
+      - {series: 'redis_sentinel_node_site_info{master_name="a",node="r1",target_site="home"}', values: 1x30}
+      - {series: 'redis_sentinel_deployment_info{master_name="b",deployment="main"}', values: 1x30}
+      - {series: 'redis_sentinel_node_site_info{master_name="b",node="r1",target_site="cloud"}', values: 1x30}
+      - {series: 'redis_sentinel_deployment_info{master_name="c",deployment="main"}', values: 1x30}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: RedisBehindLink}
+      - eval_time: 2m
+        alertname: RedisBehindLink
+        exp_alerts:
+          - exp_labels: {master_name: a, deployment: main, site: all, severity: none, priority: none, component: redis}
+            exp_annotations:
+              summary: "a: some of its nodes are behind a broken link (deployment main)"
+      - {eval_time: 6m, alertname: RedisBehindLink}

@@ -851,7 +851,7 @@
    old: "unless on (job, instance, target_site) site_observer_info", new: ""}
 - {rule: "site:up", alert: SiteStandbyNotReady, name: minimum over observers,
    old: "max by", new: "min by"}
-- {rule: "site:verdicts", alert: SiteStandbyNotReady, name: no freshness guard,
+- {rule: "site:up", alert: SiteStandbyNotReady, name: no freshness guard,
    old: "fresh(", new: "("}
 - {rule: "site:all_down", alert: SitesDown, name: one is enough,
    old: "max(", new: "min("}

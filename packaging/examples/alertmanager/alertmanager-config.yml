@@ -56,20 +56,29 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=", value: "RedisNoSentinelAnswers"}
       equal: ["namespace", "env", "environment", "team", "deployment"]
-    # A broken link hides all servers of the other site.
+    # A broken link hides all servers of the other site. What is measured at its public address still counts.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Backup|Site).+"}
+        - {name: alertname, matchType: "=~", value: "(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+"}
         - {name: priority, matchType: "=~", value: "P1|P2"}
-        - {name: alertname, matchType: "!~", value: "SiteLinkDown|SiteCertificateExpiring"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"}
+        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"}
       equal: ["namespace", "env", "environment", "team"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisBehindLink"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisReplicaMissing|RedisSentinelMissing"}
+      equal: ["namespace", "env", "environment", "team", "master_name"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisBehindLink"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "RedisNoSentinelAnswers"}
+      equal: ["namespace", "env", "environment", "team", "deployment"]
     # The write port, and possibly all servers that an exporter knows, were on the lost site.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteFailoverAwaited"}

@@ -26,13 +26,19 @@ inhibit_rules:
   - source_matchers: ['alertname="RedisLostWithSite"']
     target_matchers: ['alertname="RedisNoSentinelAnswers"']
     equal: ["namespace", "env", "environment", "team", "deployment"]
-  # A broken link hides all servers of the other site.
+  # A broken link hides all servers of the other site. What is measured at its public address still counts.
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Backup|Site).+"', 'priority=~"P1|P2"', 'alertname!~"SiteLinkDown|SiteCertificateExpiring"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|PostgresReplicationLag|PostgresRpoAtRisk|RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisNoSentinelAnswers|RedisReplicaMissing|RedisSentinelMissing|SiteVpnDown"']
+    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"']
     equal: ["namespace", "env", "environment", "team"]
+  - source_matchers: ['alertname="RedisBehindLink"']
+    target_matchers: ['alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisReplicaMissing|RedisSentinelMissing"']
+    equal: ["namespace", "env", "environment", "team", "master_name"]
+  - source_matchers: ['alertname="RedisBehindLink"']
+    target_matchers: ['alertname="RedisNoSentinelAnswers"']
+    equal: ["namespace", "env", "environment", "team", "deployment"]
   # The write port, and possibly all servers that an exporter knows, were on the lost site.
   - source_matchers: ['alertname="SiteFailoverAwaited"']
     target_matchers: ['alertname=~"PostgresWriteRouteDown|PostgresNobodyLooking|RedisWriteRouteDown|RedisNobodyLooking|RedisNoSentinelAnswers"']
