@@ -249,6 +249,25 @@ def redis_incident_master_returns_elsewhere(scene: Scene) -> None:
     scene.network.add_name("headless", returned.address)
 
 
+@setup(pages="RedisSplitBrain", may_page="RedisWritesLost", cause="second_master", seconds=1)
+def redis_incident_split_brain_outlasts_exporter(scene: Scene) -> None:
+    """The Sentinels cannot demote the old master, which keeps accepting writes while the exporter restarts."""
+    redis = three(scene)
+    watch(scene, redis.exporter_config(), redis.client())
+    redis.ask(redis.nodes[0], "ACL", "SETUSER", "default", "-slaveof", "-replicaof")
+    redis.ask_sentinel(redis.sentinels[1], "FAILOVER", NAME)
+    repeat(lambda: redis.ask(redis.nodes[0], "INCR", "orders"), pause=0.2)
+
+    def pages() -> bool:
+        return any(alert.name == "RedisSplitBrain" and alert.is_firing and not alert.is_ending for alert in scene.alerts())
+    until("the split brain pages", pages, 90)
+    lost_seconds = scene.exporter.scrape().get("ha_last_failover_lost_low_seconds")
+    scene.exporter.stop()
+    scene.exporter.start()
+    until("the loss grows", lambda: scene.exporter.scrape().get("ha_last_failover_lost_low_seconds") > lost_seconds + 25, 90)
+    until("the page's condition holds again", pages, 30)
+
+
 @setup(pages="RedisNoMaster", up=0)
 def redis_incident_machine_of_many(scene: Scene) -> None:
     """A machine with the masters of three services loses power, and every alert names it."""
