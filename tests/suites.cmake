@@ -72,6 +72,8 @@ set_tests_properties(incidents incidents_sequences PROPERTIES RUN_SERIAL ON)
 checks(messages ${notifications} COMMAND ${tests}/incidents/messages)
 checks(incidents_installed ${notifications} tests/alerts
   COMMAND ${idle} ${tests}/incidents/evaluate --quick --installation service-monitor --installation twin)
+checks(scrape_phases ${notifications} tests/alerts tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run)
+checks(scrape_phases_judge tests/incidents tests/scrape-phases COMMAND ${idle} ${tests}/scrape-phases/run_test)
 checks(alerts alerts packaging/examples tests/alerts tests/golden tests/released COMMAND ${idle} ${tests}/alerts/run)
 checks(alerts_and_metrics basic COMMAND ${idle} ${tests}/alerts/check)
 checks(alerts_and_causes basic COMMAND ${tests}/alerts/causes_test)

@@ -60,7 +60,8 @@ def needed(rules: list[dict], alerts: set[str], is_renamed: bool) -> list[dict]:
     return kept
 
 
-def evaluated(groups: list[dict], names: set[str], series: list[dict[str, str]], times: range, promtool: str) -> dict[int, list[Alert]]:
+def evaluated(groups: list[dict], names: set[str], series: list[dict[str, str]], times: range,
+              promtool: str) -> dict[int, list[Alert]]:
     """Returns the named alerts at each evaluation. The generated test expects none, so that promtool prints all of them."""
     test = {"rule_files": ["rules.yml"], "evaluation_interval": f"{STEP_S}s",
             "group_eval_order": [group["name"] for group in groups],  # The corrected copies come last, which is the worst case.
