@@ -41,6 +41,11 @@ WRITE_ROUTE = {"write_port_astray", "proxy_check", "behind_proxy", "wrong_role"}
 NEW_LEADER = STANDBY | WRITE_ROUTE | {"about_to_take_over", "shut_down", "no_leader"}
 DISCOVERY = {"site_not_monitored"}
 ALONE = POSTGRES_SERVER | {"nobody_takes_over", "shut_down", "no_leader"}
+SILENT_SITE = {"silent", "unreachable", "site_silent", "only_by_hand", "etcd_silent", "etcd_member_silent", "etcd_unreachable",
+               "target_silent", "new_sessions_unknown", "successor_unknown", "site_without_standby", "connect_timeout"}
+RETURNING_SITE = {"refused", "starting", "no_leader", "about_to_take_over"}
+# etcd may be the first server of a site to fall silent, and the first to respond again. No other site was promoted here.
+START_ETCD = (r"Start etcd, or repair the network path to it\.$",)
 
 REPLICA = {"node_silent", "not_following", "unsynced_replica", "slow"}
 MASTER = REPLICA | {"not_running", "shutdown"}
@@ -87,6 +92,9 @@ EXPECTED = {
     "site/exporter-restarted": Expected(set()),
     "site/site-lost": Expected(WEB_SERVER, ("SiteDown",)),
     "site/dns-moved": Expected(set()),
+
+    "two-sites/link-restarted": Expected(SILENT_SITE, advice=START_ETCD),
+    "two-sites/site-without-power": Expected(SILENT_SITE | RETURNING_SITE | WEB_SERVER, ("PostgresPromoteByHand", "SiteDown")),
 
     "backup/written-in-place": Expected(set()),
     "backup/written-and-renamed": Expected(set()),
