@@ -13,6 +13,7 @@ from states import OPEN_OUTAGE, state_of
 BEFORE_S = 2 * STEP_S
 AFTER_S = 120  # A P1 may still wait in its rule when a recording ends, and then for a minute in Alertmanager.
 RESOLUTION_S = 0.01  # Recorded times have two decimals.
+PHASES_AT_ONCE = 32  # promtool allows a query only 10,000 samples.
 SKEWS_S = (0, STEP_S - 1, 1 - STEP_S)  # The latest scrapes of two exporters are simultaneous, or nearly an interval apart.
 
 Period = tuple[float, float]
@@ -80,7 +81,12 @@ class Outcome(NamedTuple):
 
 
 def outcomes_of(recordings: dict[str, Recording], rules: Rules, phases: list[Phase], promtool: str) -> list[Outcome]:
-    """All phases share one run of promtool, in which each is an environment of its own."""
+    return [outcome for first in range(0, len(phases), PHASES_AT_ONCE)
+            for outcome in evaluate_together(recordings, rules, phases[first:first + PHASES_AT_ONCE], promtool)]
+
+
+def evaluate_together(recordings: dict[str, Recording], rules: Rules, phases: list[Phase], promtool: str) -> list[Outcome]:
+    """The phases share one run of promtool, in which each is an environment of its own."""
     times = range(0, BEFORE_S + int(max(recording.end_s for recording in recordings.values())) + AFTER_S + STEP_S, STEP_S)
     series = []
     for number, phase in enumerate(phases):
