@@ -6,7 +6,7 @@ import glob
 import os
 import signal
 from contextlib import closing, suppress
-from typing import Any, Optional, Sequence
+from typing import Any, NamedTuple, Optional, Sequence, Union
 
 import psycopg2
 
@@ -130,10 +130,16 @@ def tls_settings(certificate: Certificate) -> Settings:
     return {"ssl": "on", "ssl_cert_file": certificate.file, "ssl_key_file": certificate.key}
 
 
+class Upstream(NamedTuple):
+    """A server that a standby can follow, although a failover manager runs it."""
+    address: str
+    port: int = 5432
+
+
 class Postgres:
     """The service "postgres", with its data in the directory "data". It is a standby if it `follows` another server."""
 
-    def __init__(self, host: Host, settings: Optional[Settings] = None, follows: Optional["Postgres"] = None,
+    def __init__(self, host: Host, settings: Optional[Settings] = None, follows: Union["Postgres", Upstream, None] = None,
                  hba: Sequence[str] = TRUST, port: int = 5432, programs: Optional[str] = None, encoding: str = "UTF8") -> None:
         self.host = host
         self.name = host.name
