@@ -6,7 +6,7 @@ from typing import Any, Callable, Optional
 from obedient import RiskyStep
 from postgres_advice import BRIEF_PAGES, SECONDS, confirmed
 from postgres_console import accepts_writes, count_leaders, query, rows_if_up, save_data, saved_writes, shell, stored_writes
-from printed_steps import await_step, command, read_runbook, statement, step
+from printed_steps import await_fault, await_step, command, read_runbook, statement, step
 from rig.machines import Machine
 from rig.patroni import Cluster, request
 from rig.postgres import Postgres, Settings, Upstream, members_entry, postgres_config
@@ -126,6 +126,18 @@ def pg_advice_hung_leader(scene: Scene) -> None:
     scene.obey(*replace_hung_leader(leader, standby), leaders=lambda: count_leaders(leader, standby))
     stop_postmaster(leader)
     await_step(scene, "kill")
+
+
+@setup(up=0, served=False, seconds=SECONDS)
+def pg_advice_hung_last_member(scene: Scene) -> None:
+    """The standby has stopped, so there is no switchover. Then the leader's postmaster hangs."""
+    cluster, leader, standby = start(scene)
+    watch(scene, cluster)
+    standby.stop("patroni")
+    assert not switch_over(leader, standby), "the check has allowed a switchover to a stopped standby"
+    scene.obey(*replace_hung_leader(leader, standby))
+    stop_postmaster(leader)
+    await_fault(scene, "new sessions hang")
 
 
 @setup(up=1, may_page="PostgresNoLeader PostgresNoFailoverCandidate", seconds=SECONDS)

@@ -25,7 +25,8 @@ AGREEMENT_EXCEPTIONS: dict[str, str] = {
 }
 RESTART_EXCEPTIONS: dict[str, str] = {
     **dict.fromkeys(("pg-healthy-new-authority", "pg-incident-exporter-locked-out", "pg-expired",
-                     "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority"),
+                     "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
+                     "pg-advice-hung-last-member"),
                     "Only a session from before the fault still works. Without it, the exporter pages that it is blind."),
     "dns-incident-pihole-keeps-restarting": "The crashes are over when that exporter returns.",
     "pg-upgraded": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
