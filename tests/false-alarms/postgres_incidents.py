@@ -462,7 +462,7 @@ def watch_standby_cluster(scene: Scene, names: str, check: str) -> None:
                    proxies=[proxy], routes={"primary": (WRITE_PORT, check)})
     for member in members:
         away.start_patroni(member)
-        until(member.name + " streams", lambda: sql(member.address, "select from pg_stat_wal_receiver where status = 'streaming'"))
+        until(member.name + " streams", lambda: sql(member.address, "select pid from pg_stat_wal_receiver where status = 'streaming'"))
     away.start_proxy(proxy)
     entries = [cluster.exporter_entry() | {"name": "shop", "site": site} for site, cluster in (("home", home), ("away", away))]
     scene.watch("postgres-ha", postgres_config(*entries), home.client())
