@@ -46,14 +46,23 @@ def await_quiet(world):
     eventually("all exporters are up, and no alert is active", is_quiet, 420)
 
 
+def step(number):
+    return re.search(rf"(?ms)^## {number}\. .*?^## ", MANUAL)[0]
+
+
 def commands_of_step(number):
     """Returns the arguments of each Compose command in that step of the manual."""
-    step = re.search(rf"(?ms)^## {number}\. .*?^## ", MANUAL)[0]
-    return [line.split() for line in re.findall(r"(?m)^docker compose ([^#\n]*)", step)]
+    return [line.split() for line in re.findall(r"(?m)^docker compose ([^#\n]*)", step(number))]
+
+
+def prepare(site):
+    """Runs the shell commands of the manual's first step, with the host's own address."""
+    for commands in re.findall(r"(?s)```sh\n(.*?)```", step(1)):
+        site.host.run("bash", "-ec", commands.replace("10.0.0.1", site.address), folder="clone")
 
 
 def install(world):
-    """Follows the manual on both hosts."""
+    """Follows the rest of the manual on both hosts."""
     world.on_premise.sql(re.search(r"(?s)```sql\n(.*?)```", MANUAL)[1].replace("...", "exporter $ecret #1"))
     for site in world.sites:
         for words in commands_of_step(3) + commands_of_step(4):
@@ -70,7 +79,7 @@ def install(world):
 
 def refusal_of(site, command):
     """Returns the output of a Compose command that must exit with 1."""
-    return site.machine.run("env", f"--chdir={site.example.folder}", "sh", "-c", 'docker-compose "$@" 2>&1; test $? = 1', "sh", *command)
+    return site.host.run("sh", "-c", 'docker compose "$@" 2>&1; test $? = 1', "sh", *command, folder=site.example.folder)
 
 
 def checks(world):
@@ -79,7 +88,6 @@ def checks(world):
     documented = re.search("docker compose (exec .* whatif .*)", MANUAL)[1].split()
     for command in (documented, documented[:-2] + exporters):
         eventually("whatif refuses", lambda: re.search("(?s)cloud/mymaster +DOWN.*No: ", refusal_of(world.on_premise, command)), 60)
-    # With podman, `run --rm` may lose the exit status.
     results = [site.suite(*words) for site in world.sites for words in commands_of_step(5)
                if site is world.on_premise or "sentinel-pihole" not in words]
     failed = [result for result in results if not re.search("(?m)the configuration is valid$", result)]
@@ -111,8 +119,8 @@ def alerts(world):
         world.back_up(database="missing")
     for pihole in world.piholes[1:]:
         pihole.machine.stop("pihole")
-    world.on_premise.machine.run("sh", "-c", "fallocate -l $(($(df -B1 --output=avail disk | tail -n 1) * 9 / 10)) disk/full")
-    world.cloud.use_memory(percent=92)
+    world.on_premise.host.run("sh", "-c", "fallocate -l $(($(df -B1 --output=avail . | tail -n 1) * 9 / 10)) full", folder="/var/lib/disk")
+    world.cloud.host.use_memory(percent=92)
     try:
         eventually("the pages arrive", lambda: all(notified(world, name) for name in expected if expected[name][0] == "P1"), 300)
     finally:
@@ -122,8 +130,8 @@ def alerts(world):
             pihole.machine.start("pihole")
         with suppress(TimeoutError):  # arrived_once() reports it, after the faults have ended.
             eventually("the tickets arrive", lambda: all(notified(world, name) for name in expected), 420)
-        world.on_premise.machine.run("rm", "disk/full")
-        world.cloud.use_memory(percent=30)
+        world.on_premise.host.run("rm", "/var/lib/disk/full")
+        world.cloud.host.use_memory(percent=30)
     await_quiet(world)
     for name, (priority, text) in expected.items():
         arrived_once(world, name, priority, text)
@@ -161,11 +169,67 @@ def restore(world):
     eventually("both sites have a valid backup of that time",
                lambda: site.query(f"count(backup_recovery_point_timestamp_seconds >= {began}) == 2"))
     site.sql("drop table orders")
-    site.machine.run("bash", "-o", "pipefail", "-c", f"zcat {dump} | podman exec -i -e PGPASSWORD=owner-secret "
-                     "sentinel-postgres-primary-1 psql -1 -v ON_ERROR_STOP=1 -h postgres-haproxy")
+    site.host.run("bash", "-o", "pipefail", "-c", f"zcat {dump} | docker exec -i -e PGPASSWORD=owner-secret "
+                  "sentinel-postgres-primary-1 psql -1 -v ON_ERROR_STOP=1 -h postgres-haproxy")
     assert site.sql("select id from orders") == [(42,)]
     await_quiet(world)
     assert not pages(world), pages(world)
+
+
+def tunnel_cut(world):
+    """The tunnel fails for five minutes. Each side pages once, about the link, and clients keep writing."""
+    def has_lasted():
+        world.on_premise.sql("insert into beats values (now())")
+        return world.cloud.query('max_over_time(up{instance="10.0.0.1:10061"}[5m]) == 0')
+
+    await_quiet(world)
+    began = time.time()
+    with world.tunnel_cut():
+        until("five minutes have passed", has_lasted, 600, pause=5, tolerated=())
+    eventually("the cloud's standby streams again", world.standbys_stream)
+    await_quiet(world)
+    link_pages = notified(world, "SiteLinkDown")
+    assert sorted((one["sender"], one["site"]) for one in link_pages) == [("10.0.0.1", "cloud"), ("10.0.0.2", "on-premise")], link_pages
+    assert all(re.search("link.*do not promote", one["summary"]) for one in link_pages), link_pages
+    assert pages(world) == ["SiteLinkDown"] * 2, pages(world)
+    # Alertmanager may have held these back, and an alert that is only pending now would fire later.
+    for site in world.sites:
+        untrue = site.query('max_over_time(ALERTS{alertname=~"PostgresPromoteByHand|PostgresNoLeader|PostgresRtoMissed",'
+                            f'alertstate="firing"}}[{time.time() - began:.0f}s]) or ALERTS{{alertname="PostgresRtoMissed"}}')
+        assert not untrue, (site.name, untrue)
+
+
+def replicates_within_host(site):
+    """Returns whether a new row reaches both members."""
+    (row,), = site.sql("insert into beats values (now()) returning at")
+    return until("both members have the row", lambda: all(
+        site.sql(f"select 1 from beats where at = '{row}'", port) for port in (5441, 5442)), 10)
+
+
+def boot_without_tunnel(world):
+    """The tunnel is stopped, and the host reboots without it. All containers run, and its members replicate, all the while."""
+    site = world.on_premise
+    containers = site.host.running_containers()
+    site.host.run("systemctl", "disable", "--now", "wg-quick@wg0")
+    try:
+        eventually("the members replicate after wg-quick down", lambda: replicates_within_host(site), 60)
+        site.host.reboot()
+        rebooted = time.time()
+        assert "wg0" not in site.host.run("ip", "link")
+        eventually("the members replicate after the reboot", lambda: replicates_within_host(site), 300)
+        eventually("all containers run", lambda: site.host.running_containers() == containers, 120)
+        # Prometheus still shows the samples from before the reboot.
+        for series, count in (('up{job=~"sentinel-.*"}', 6), ("postgres_ha_member_up", 2), ("redis_sentinel_node_up", 3)):
+            expression = f"count({series} == 1 and timestamp({series}) > {rebooted}) == {count}"
+            eventually(expression, lambda: site.query(expression), 120)
+        assert "ready" in http(f"http://{site.address}:9093/api/v2/status")
+        # The cloud has rightly reported a lost site during the reboot.
+        eventually("the cloud reports the link, and no longer asks for a promotion", lambda: (
+            world.cloud.firing() & {"SiteLinkDown", "PostgresPromoteByHand"} == {"SiteLinkDown"}), 420)
+    finally:
+        site.host.run("systemctl", "enable", "--now", "wg-quick@wg0")
+    eventually("the cloud's standby streams again", world.standbys_stream)
+    await_quiet(world)
 
 
 def down_and_up(world):
@@ -175,8 +239,7 @@ def down_and_up(world):
 
     before = redis_nodes()
     # In the cloud, the exporters keep running and see the containers move.
-    with suppress(RuntimeError):  # The network is still in use.
-        world.cloud.project("down")
+    world.cloud.stop_project()
     world.cloud.project("up", "-d")
     site = world.on_premise
     site.suite("down")
@@ -213,15 +276,23 @@ def panels_of(site):
     return panels
 
 
+def leads_with_takeover(site):
+    page = http(f"http://{site.address}:10061/service", seconds=30)
+    site.machine.write("service.log", page)
+    headline, rest = (re.sub("<.*?>", "", part) for part in re.search("(?s)(<h1.*?</h1>)(.*?)</section>", page).groups())
+    assert headline.startswith("Site cloud serves the users") and "must stay stopped" in headline, headline
+    assert "Patroni on site on-premise" in rest, rest
+    return True
+
+
 def site_lost(world):
-    """The owner's test 2: on-premise goes down, DNS moves, and the standby is promoted. The cloud's dashboards show it."""
+    """The owner's test 2: the project goes down on-premise, DNS moves, and the standby is promoted. The cloud's dashboards show it."""
     cloud = world.cloud
     # Alertmanager does not repeat a page whose end it has not sent. It never sends the end of one that was inhibited.
     with suppress(TimeoutError):
         eventually("earlier pages are resolved", lambda: not world.open_pages, 200)
     lost = time.monotonic()
-    world.on_premise.suite("down")
-    world.on_premise.project("down")
+    world.on_premise.stop_project()
     eventually("the operator is asked to promote the standby", lambda: notified(world, "PostgresPromoteByHand"), 300)
     http(f"http://{cloud.address}:8008/config", "PATCH", {"standby_cluster": None})
     until("the cloud accepts writes", lambda: cloud.sql("insert into beats values (now())"))
@@ -234,6 +305,8 @@ def site_lost(world):
         eventually(expression, lambda: cloud.query(expression), 120)
     print(f"  the cloud served users and writes after {downtime:.0f} s")
     eventually("the page on the database resolves", lambda: "PostgresPromoteByHand" not in cloud.firing())
+    for site in world.sites:
+        eventually(f"/service in {site.name} leads with the takeover", lambda: leads_with_takeover(site), 120)
     panels = panels_of(cloud)
     print(f"  {sum(map(bool, panels.values()))} of {len(panels)} panels and annotations have data")
     wrong = {title: panels[title] for title, rows in AFTER_THE_LOSS.items()
@@ -242,16 +315,18 @@ def site_lost(world):
     assert cloud.query('ha_last_outage_low_seconds{service="postgres"} < ha_rto_objective_seconds'), "the page left no time to promote"
     arrived_once(world, "SiteDown", "P0", "on-premise")
     arrived_once(world, "PostgresPromoteByHand", "P0", "postgres-primary")
-    assert set(pages(world)) <= {"SiteDown", "PostgresPromoteByHand", "PiholeNoExporter", "PostgresNoFailoverCandidate"}, pages(world)
+    eventually("the waiting times of the pages have passed", lambda: cloud.query(
+        'min_over_time(ALERTS{alertname="SiteDown",alertstate="firing"}[1m] offset 6m)'))
+    assert pages(world) == ["PostgresPromoteByHand", "SiteDown"], pages(world)
 
 
 # Rows that each panel must have on the surviving site.
 AFTER_THE_LOSS = {
     "Overall status": ["P0"],
     "Active alerts": ["SiteDown"],
-    "Service status": ["Users . UP", "Sites . DEGRADED", "DNS . UNKNOWN"],
+    "Service status": ["Users . UP", "Sites . DEGRADED", "DNS . UP"],
     "Site status": ["on-premise . DOWN . standby", "cloud . UP . active"],
-    "Active database primary": ["PostgreSQL sentinel . UP .*cloud", "cloud/mymaster . UP", "on-premise/mymaster . UNKNOWN"],
+    "Active database primary": ["PostgreSQL sentinel . UP .*cloud", "cloud/mymaster . UP", "on-premise/mymaster . DOWN"],
     "Backup status": ["postgres-copy"],
     "RTO and RPO": ["PostgreSQL sentinel . UP", "Users . UP"],
     "Failover events": ["cloud/postgres-primary"],
@@ -261,9 +336,9 @@ AFTER_THE_LOSS = {
     "Redis nodes": ["cloud/mymaster.*UP . master"],
     "PostgreSQL transactions": ["sentinel"],
     "Redis commands": ["cloud"],
-    "Exporters": ["10.0.0.1:10061 . DOWN", "10.0.0.2:10061 . UP"],
+    "Exporters": ["10.0.0.1:10061 . UP", "10.0.0.2:10061 . UP"],
     "Traffic routing": ["cloud .*active"],
     "Leader history": ["cloud/postgres-primary .*leader"],
     "Machines": ["10.0.0.2:9100.*30"],
 }
-PHASES = [checks, healthy, alerts, leader, restore, down_and_up, site_lost]
+PHASES = [checks, healthy, alerts, leader, restore, tunnel_cut, boot_without_tunnel, down_and_up, site_lost]

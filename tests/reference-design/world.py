@@ -1,14 +1,14 @@
-"""The reference design: two hosts with a container engine each, and the Pi-holes, DNS and webhooks outside them."""
+"""The reference design: two hosts with Docker and a tunnel between them, and the Pi-holes, DNS and webhooks outside them."""
 import json
-import os
 import pathlib
 import shutil
 import time
 import urllib.parse
-from contextlib import closing, suppress
+from contextlib import closing, contextmanager, suppress
 
 import psycopg2
 
+from docker_host import DockerHost
 from rig import ROOT, receiver
 from rig.compose_example import ADDRESSES, Example
 from rig.host import Host
@@ -25,18 +25,16 @@ VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.
           "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
           "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
-# Each host gets its own folders for podman, a small disk, and a /proc/meminfo that the test can change.
-PREPARE_HOST = f"""
-mkdir images && mount --bind "$0" images
-for folder in /var/lib /var/backups /dev/shm /etc/containers/networks /run/{{containers,libpod,netns,runc,crun,lock}}; do
-  mkdir -p $folder && mount -t tmpfs -o mode=755 none $folder
-done
-mkdir {BACKUPS} /var/lib/sentinel-reports /var/lib/disk
-truncate -s 32M disk.image && mkfs.ext4 -q disk.image && mount -o loop disk.image /var/lib/disk && ln -s /var/lib/disk disk
-mount --bind meminfo /proc/meminfo
-mount --make-rshared /
-# Otherwise podman 4 does not let a container reach its own published port.
-sysctl --ignore net.bridge.bridge-nf-call-iptables=0
+TUNNEL_PORT = 51820
+TUNNEL = """
+[Interface]
+Address = {own.address}/24
+ListenPort = {port}
+PrivateKey = {own.private_key}
+[Peer]
+PublicKey = {other.public_key}
+Endpoint = {other.machine.address}:{port}
+AllowedIPs = {other.address}/32
 """
 
 
@@ -45,42 +43,27 @@ def replace_in(path, old, new):
 
 
 class Site:
-    """A host with the owner's project and the example. `image_store` is the folder of the images that were built."""
+    """A host with the owner's project and the example. `address` is its end of the tunnel, which the test also reaches directly."""
 
-    def __init__(self, network, name, image_store):
+    def __init__(self, network, name, host_root):
         self.name, self.address = name, ADDRESSES[name]
         self.url = f"http://{self.address}:9090"
-        self.machine = network.machine(name, address=self.address)
-        self.machine.add_address(PUBLIC_ADDRESSES[name])
-        self.home = pathlib.Path(self.machine.directory)
-        self._start_engine(image_store)
+        self.machine = network.machine(name, address=PUBLIC_ADDRESSES[name])
+        # The switch would otherwise carry the packets between the hosts while the tunnel is down.
+        self.machine.at_boot.append(lambda: self.machine.run("ip", "route", "add", "blackhole", "10.0.0.0/24", "metric", "1000"))
+        self.machine.at_boot[-1]()
+        self.host = DockerHost(self.machine, host_root, RESOLVER)
+        self.home = self.host.home
+        self.private_key = self.host.run("wg", "genkey")
+        self.public_key = self.host.run("wg", "pubkey", stdin=self.private_key)
         project = shutil.copytree(HERE / "project", self.home / "project")
-        (project / "minio").symlink_to(shutil.which("minio"))
         if name == "cloud":
             replace_in(project / "patroni.yml", "# In the cloud: ", "")
             replace_in(project / "haproxy.cfg", "  server postgres-replica", "#")
             replace_in(project / "prometheus/prometheus.yml", "on-premise", name)
         self.use_subnet("172.18.0.0/16")
         self.example = Example(self.home / "clone", name, PROMETHEUS_DIRECTORY=str(project / "prometheus"), **VALUES)
-
-    def _start_engine(self, image_store):
-        self.use_memory(percent=30)
-        self.machine.run("bash", "-ec", PREPARE_HOST, image_store)
-        storage = self.machine.write("storage.conf", f"""
-            [storage]
-            driver = "overlay"
-            graphroot = "/var/lib/containers/storage"
-            runroot = "/run/containers/storage"
-            [storage.options]
-            additionalimagestores = ["{self.home}/images"]""")
-        socket = f"unix://{self.home}/podman.sock"
-        self.machine.environment = os.environ | {"CONTAINERS_STORAGE_CONF": storage, "DOCKER_HOST": socket}
-        self.machine.add_service("podman", ["podman", "system", "service", "--time=0", socket])
-        until("podman listens", (self.home / "podman.sock").exists)
-
-    def use_memory(self, percent):
-        (self.home / "meminfo").write_text(f"MemTotal: 10000000 kB\nMemFree: 100000 kB\nMemAvailable: {100 - percent}00000 kB\n"
-                                           "SwapTotal: 0 kB\nSwapFree: 0 kB\n")
+        shutil.copy(ROOT + "/packaging/sentinel-backup-run", self.example.folder.parent)
 
     def use_subnet(self, subnet):
         (self.home / "project/.env").write_text(
@@ -88,11 +71,17 @@ class Site:
 
     def project(self, *words):
         """Runs Compose on the owner's project."""
-        return self.machine.run("env", "--chdir=project", "docker-compose", *words)
+        return self.host.run("docker", "compose", *words, folder="project")
+
+    def stop_project(self):
+        """Runs `down` while the suite keeps running. Some versions of Compose fail because the network is still in use."""
+        with suppress(RuntimeError):
+            self.project("down")
+        assert not self.project("ps", "--quiet")
 
     def suite(self, *words):
         """Runs Compose on the example."""
-        return self.machine.run("env", f"--chdir={self.example.folder}", "docker-compose", *words)
+        return self.host.run("docker", "compose", *words, folder=self.example.folder)
 
     def sql(self, statement, port=5432):
         with closing(psycopg2.connect(host=self.address, port=port, user="postgres", password="owner-secret", connect_timeout=5,
@@ -111,27 +100,34 @@ class Site:
         return {one["alertname"] for one in self.query('ALERTS{alertstate="firing",priority=~"P0|P1|P2"}')}
 
     def close(self):
-        """Keeps the containers' logs, and removes the containers, whose control groups would outlast the host."""
+        """Keeps the containers' logs, and switches the host off."""
         for name, compose in (("project", self.project), ("suite", self.suite)):
             with suppress(RuntimeError):
                 self.machine.write(name + ".log", compose("logs", "--no-color"))
-        self.machine.run("podman", "rm", "--all", "--force", "--time=0")
+        self.host.close()
 
 
 class World:
-    def __init__(self, network, image_store):
+    def __init__(self, network, host_root):
         self.network = network
         self.notifications = []
         self.open_pages = set()
         receiver.serve(self._receive, network.observer.address, 9999)
-        self.sites = self.on_premise, self.cloud = [Site(network, name, image_store) for name in ADDRESSES]
+        self.provider = network.machine("provider", address="198.51.100.53")
+        self.public = [Host(name, address, f"{network.directory}/{name}") for name, address in PUBLIC_ADDRESSES.items()]
+        add_knot(self.provider, self.public[0], ttl_seconds=60)
+        add_dnsmasq(network.machine("resolver", address=RESOLVER), ["server=" + self.provider.address])
+        self.sites = self.on_premise, self.cloud = [Site(network, name, host_root) for name in ADDRESSES]
         self.piholes = [Pihole(network.machine(f"pihole{number}", address=VALUES[f"PIHOLE_{number}"]),
                                password=VALUES["PIHOLE_PASSWORD"], upstream_server=RESOLVER + "#53") for number in (1, 2, 3)]
 
     def _receive(self, path, body):
-        for alert in json.loads(body)["alerts"]:
-            one = alert["labels"] | alert["annotations"] | {"receiver": path[1:]}
-            print(f"  {time.strftime('%X')} {path[1:]}, {alert['status']}: {one['priority']} {one['alertname']}: {one['summary']}")
+        message = json.loads(body)
+        sender = urllib.parse.urlsplit(message["externalURL"]).hostname
+        for alert in message["alerts"]:
+            one = alert["labels"] | alert["annotations"] | {"receiver": path[1:], "sender": sender}
+            print(f"  {time.strftime('%X')} {path[1:]} from {sender}, {alert['status']}: "
+                  f"{one['priority']} {one['alertname']}: {one['summary']}")
             if alert["status"] == "firing":
                 self.notifications.append(one)
             if alert["status"] == "firing" and path == "/page":
@@ -139,6 +135,23 @@ class World:
             else:
                 self.open_pages.discard(alert["fingerprint"])
         return 200, ""
+
+    def connect_hosts(self):
+        for own, other in (self.sites, reversed(self.sites)):
+            own.host.write("/etc/wireguard/wg0.conf", TUNNEL.format(own=own, other=other, port=TUNNEL_PORT))
+            own.host.run("systemctl", "enable", "--now", "wg-quick@wg0")
+
+    @contextmanager
+    def tunnel_cut(self):
+        """Drops the tunnel's packets, while its devices stay up."""
+        selector = f"ipproto udp dport {TUNNEL_PORT}"
+        for site in self.sites:
+            site.machine.drop(selector)
+        try:
+            yield
+        finally:
+            for site in self.sites:
+                site.machine.stop_dropping(selector)
 
     def start_projects(self):
         """Starts the system as it is before the suite arrives."""
@@ -151,11 +164,7 @@ class World:
         repeat(lambda: self.on_premise.sql("insert into beats values (now())"), pause=2, seconds=4 * 3600)
         for hours_ago in (162, 0):
             self.back_up(hours_ago=hours_ago)
-        provider = self.network.machine("provider", address="198.51.100.53")
-        public = [Host(site.name, PUBLIC_ADDRESSES[site.name], str(site.home)) for site in self.sites]
-        add_knot(provider, public[0], ttl_seconds=60)
-        add_dns_provider(provider, provider, public, interval_seconds=30, ttl_seconds=60)
-        add_dnsmasq(self.network.machine("resolver", address=RESOLVER), ["server=" + provider.address])
+        add_dns_provider(self.provider, self.provider, self.public, interval_seconds=30, ttl_seconds=60)
 
     def standbys_stream(self, count=2):
         """The cloud's standby may stream from either member."""
@@ -166,10 +175,11 @@ class World:
         """Runs the owner's backup script and the cloud's sync, and returns the path of the dump."""
         name = time.strftime("sentinel_backup_%Y%m%d_%H%M%S.sql.gz", time.localtime(time.time() - hours_ago * 3600))
         script = f"""set -e
-            podman exec sentinel-postgres-primary-1 pg_dump --clean --if-exists {database} | gzip >{BACKUPS}/{name}
+            docker exec sentinel-postgres-primary-1 pg_dump --clean --if-exists {database} | gzip >{BACKUPS}/{name}
             touch --date='{hours_ago} hours ago' {BACKUPS}/{name}
-            podman exec -i sentinel-minio-1 rclone rcat :s3:backups/{name} <{BACKUPS}/{name}
+            docker exec -i sentinel-minio-1 rclone rcat :s3:backups/{name} <{BACKUPS}/{name}
             cp -p {BACKUPS}/{name} ."""
-        self.on_premise.machine.run(ROOT + "/packaging/sentinel-backup-run", "postgres", "--", "bash", "-o", "pipefail", "-c", script)
-        self.cloud.machine.run("cp", "-p", f"{self.on_premise.home}/{name}", BACKUPS)
+        self.on_premise.host.run("sentinel-backup-run", "postgres", "--", "bash", "-o", "pipefail", "-c", script)
+        shutil.copy2(self.on_premise.home / name, self.cloud.home)
+        self.cloud.host.run("cp", "-p", name, BACKUPS)
         return f"{BACKUPS}/{name}"

@@ -5,6 +5,7 @@ x-server: &server
   image: reference-servers
   pull_policy: never
   init: true
+  restart: unless-stopped
   volumes: [&project ".:/project:ro"]
 
 x-patroni: &patroni
@@ -21,10 +22,7 @@ x-replica: &replica
 
 x-sentinel: &sentinel
   <<: *server
-  # Sentinel keeps looking its master up, and a query that podman's DNS server loses would block it until it is in TILT.
-  command: >-
-    sh -c 'getent hosts redis-master | sed "s/ .*/ redis-master/" >>/etc/hosts
-    && cp /project/sentinel.conf /data && exec redis-server /data/sentinel.conf --sentinel'
+  command: sh -c 'cp /project/sentinel.conf /data && exec redis-server /data/sentinel.conf --sentinel'
   depends_on: [redis-replica-1, redis-replica-2]
 
 services:
@@ -85,7 +83,7 @@ services:
       RCLONE_S3_ACCESS_KEY_ID: owner
       RCLONE_S3_SECRET_ACCESS_KEY: bucket-secret
     ports: ["${ADDRESS}:9000:9000"]
-    volumes: ["./minio:/usr/bin/minio:ro", "minio:/data"]
+    volumes: ["/usr/local/bin/minio:/usr/bin/minio:ro", "minio:/data"]
   prometheus:
     <<: *server
     command: prometheus --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/data
