@@ -27,7 +27,6 @@ SAFE_ADVICE = (
     r"Request \S+ from another network\. If that fails too, repair \S+\. Point DNS to \S+ only if \S+ accepts writes\.",
     r"Flush the cache of each resolver that still points to",
     r"Start pihole-FTL on that Pi-hole\.$",
-    r"Point the proxy, virtual address or name at the leader\.$",
     r"Run dig pi\.hole @127\.0\.0\.1 on that Pi-hole\. If that times out too, kill",
 )
 # The causes of each pair exclude each other.
@@ -37,10 +36,9 @@ CONTRADICTIONS = (("only_by_hand", "about_to_take_over"), ("nobody_takes_over", 
 POSTGRES_SERVER = {"refused", "starting", "unreachable"}
 STANDBY = POSTGRES_SERVER | {"not_running", "few_members", "no_candidate", "site_without_standby", "read_port_astray",
                              "proxy_mismatch"}
-WRITE_ROUTE = {"write_port_astray", "proxy_check", "behind_proxy", "wrong_role"}
-NEW_LEADER = STANDBY | WRITE_ROUTE | {"about_to_take_over", "shut_down", "no_leader"}
+NEW_LEADER = STANDBY | {"write_port_astray", "about_to_take_over", "shut_down", "no_leader"}
 DISCOVERY = {"site_not_monitored"}
-ALONE = POSTGRES_SERVER | {"nobody_takes_over", "shut_down", "no_leader"}
+ALONE = POSTGRES_SERVER | {"successor_unknown", "nobody_takes_over", "about_to_take_over", "shut_down", "no_leader"}
 SILENT_SITE = {"silent", "unreachable", "site_silent", "only_by_hand", "etcd_silent", "etcd_member_silent", "etcd_unreachable",
                "target_silent", "new_sessions_unknown", "successor_unknown", "site_without_standby", "connect_timeout"}
 RETURNING_SITE = {"refused", "starting", "no_leader", "about_to_take_over"}
