@@ -57,74 +57,128 @@ groups:
 
       # A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
       # outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the time of
-      # the evaluation. Thresholds: redis:link_alert_seconds = 180, redis:link_check_seconds = 45.
+      # the evaluation. When the link returns, the site responds a moment before the outage ends, so the last value stays
+      # until later scrapes. Thresholds: redis:link_alert_seconds = 180, redis:link_check_seconds = 45.
       - record: redis:behind_link
         expr: >-
-          time()
-          * group by (namespace, env, environment, team, scope) (
-            (
-              redis:master_site and time() - timestamp(redis:master_site) < 90
-              unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                "scope", "$1", "master_name", "(.+)"
-              )
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-              unless on (namespace, env, environment, team, target_site) (
-                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
-              )
-            )
-            or (
+          (
+            time()
+            * group by (namespace, env, environment, team, scope) (
               (
+                redis:master_site and time() - timestamp(redis:master_site) < 90
+                unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                  "scope", "$1", "master_name", "(.+)"
+                )
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+                unless on (namespace, env, environment, team, target_site) (
+                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+                )
+              )
+              or (
                 (
-                  redis:master_site and time() - timestamp(redis:master_site) < 90
-                  unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                    redis_sentinel_node_site_info
-                    and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                    "scope", "$1", "master_name", "(.+)"
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    min by (namespace, env, environment, team, scope) (
-                      ha_open_outage_seconds{service="redis",exported_service=""}
-                    ) <= 180
-                  )
-                  and on (namespace, env, environment, team, target_site) (
-                    (
+                  (
+                    redis:master_site and time() - timestamp(redis:master_site) < 90
+                    unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                      redis_sentinel_node_site_info
+                      and on (namespace, env, environment, team, job, instance, master_name, node) (
+                        redis_sentinel_node_up == 1
+                      ),
+                      "scope", "$1", "master_name", "(.+)"
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, scope) (
+                        ha_open_outage_seconds{service="redis",exported_service=""}
+                      ) <= 180
+                    )
+                    and on (namespace, env, environment, team, target_site) (
                       (
-                        group by (namespace, env, environment, team, target_site) (
-                          site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
-                          or (
-                            site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
-                            and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
-                          )
-                        )
-                        and on (namespace, env, environment, team, target_site) (
-                          postgres_ha_member_up or redis_sentinel_node_site_info
-                        )
-                        unless on (namespace, env, environment, team, target_site) (
-                          (
-                            site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                            and time() - timestamp(site_check_failure_info) < 90
-                          )
-                          or (
-                            max by (namespace, env, environment, team, job, instance, target_site) (
-                              site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                              and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                        (
+                          group by (namespace, env, environment, team, target_site) (
+                            site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                            or (
+                              site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                             )
-                            unless (
+                          )
+                          and on (namespace, env, environment, team, target_site) (
+                            postgres_ha_member_up or redis_sentinel_node_site_info
+                          )
+                          unless on (namespace, env, environment, team, target_site) (
+                            (
+                              site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                              and time() - timestamp(site_check_failure_info) < 90
+                            )
+                            or (
                               max by (namespace, env, environment, team, job, instance, target_site) (
-                                site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
-                              )
-                              <= max by (namespace, env, environment, team, job, instance, target_site) (
                                 site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                                and on (namespace, env, environment, team, job, instance, target_site, check)
-                                  site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                                and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                              )
+                              unless (
+                                max by (namespace, env, environment, team, job, instance, target_site) (
+                                  site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                                )
+                                <= max by (namespace, env, environment, team, job, instance, target_site) (
+                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  and on (namespace, env, environment, team, job, instance, target_site, check)
+                                    site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                                )
                               )
                             )
                           )
+                        )
+                        or (
+                          group by (namespace, env, environment, team, target_site) (
+                            postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                          )
+                          and on (namespace, env, environment, team, target_site)
+                            group by (namespace, env, environment, team, scope, target_site) (
+                              label_replace(
+                                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                                and time() - timestamp(ha_cause_info) < 90,
+                                "target_site", "$1", "who", "(.+)"
+                              )
+                            )
+                          unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                         )
                       )
-                      or (
+                      unless on (namespace, env, environment, team, target_site) (
+                        group by (namespace, env, environment, team, target_site) (
+                          (
+                            (
+                              postgres_ha_member_state{state=~"primary|read_only|standby"}
+                              and time() - timestamp(postgres_ha_member_state) < 90
+                            ) == 1
+                          )
+                          or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                          or (
+                            redis_sentinel_node_site_info
+                            and on (namespace, env, environment, team, master_name, node) (
+                              (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                            )
+                          )
+                        )
+                        or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+                      )
+                    )
+                  )
+                  or (
+                    redis:master_site and time() - timestamp(redis:master_site) < 90
+                    unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                      redis_sentinel_node_site_info
+                      and on (namespace, env, environment, team, job, instance, master_name, node) (
+                        redis_sentinel_node_up == 1
+                      ),
+                      "scope", "$1", "master_name", "(.+)"
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, scope) (
+                        ha_open_outage_seconds{service="redis",exported_service=""}
+                      ) <= 45
+                    )
+                    and on (namespace, env, environment, team, target_site) (
+                      (
                         group by (namespace, env, environment, team, target_site) (
                           postgres_ha_member_state{state=~"timeout|unreachable"} == 1
                         )
@@ -138,101 +192,66 @@ groups:
                           )
                         unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
                       )
-                    )
-                    unless on (namespace, env, environment, team, target_site) (
-                      group by (namespace, env, environment, team, target_site) (
+                      or (
                         (
                           (
-                            postgres_ha_member_state{state=~"primary|read_only|standby"}
-                            and time() - timestamp(postgres_ha_member_state) < 90
-                          ) == 1
-                        )
-                        or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
-                        or (
-                          redis_sentinel_node_site_info
-                          and on (namespace, env, environment, team, master_name, node) (
-                            (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                            (
+                              redis:master_site and time() - timestamp(redis:master_site) < 90
+                              unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                                redis_sentinel_node_site_info
+                                and on (namespace, env, environment, team, job, instance, master_name, node) (
+                                  redis_sentinel_node_up == 1
+                                ),
+                                "scope", "$1", "master_name", "(.+)"
+                              )
+                            )
+                            * on (namespace, env, environment, team, scope) group_left ()
+                              max by (namespace, env, environment, team, scope) (
+                                (
+                                  ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                                  - on (namespace, env, environment, team, job, instance) group_left ()
+                                    max by (namespace, env, environment, team, job, instance) (
+                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                    )
+                                )
+                                or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
+                              )
                           )
+                          >= on (namespace, env, environment, team, target_site) group_left ()
+                            max by (namespace, env, environment, team, target_site) (
+                              (
+                                (
+                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  - on (namespace, env, environment, team, job, instance) group_left ()
+                                    max by (namespace, env, environment, team, job, instance) (
+                                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                    )
+                                )
+                                or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                              ) - 2
+                            )
                         )
+                        unless on (namespace, env, environment, team, target_site)
+                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
                       )
-                      or (site_observer_info and time() - timestamp(site_observer_info) < 90)
                     )
                   )
                 )
-                or (
-                  redis:master_site and time() - timestamp(redis:master_site) < 90
-                  unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                    redis_sentinel_node_site_info
-                    and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                    "scope", "$1", "master_name", "(.+)"
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    min by (namespace, env, environment, team, scope) (
-                      ha_open_outage_seconds{service="redis",exported_service=""}
-                    ) <= 45
-                  )
-                  and on (namespace, env, environment, team, target_site) (
-                    (
-                      group by (namespace, env, environment, team, target_site) (
-                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                      )
-                      and on (namespace, env, environment, team, target_site)
-                        group by (namespace, env, environment, team, scope, target_site) (
-                          label_replace(
-                            ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                            and time() - timestamp(ha_cause_info) < 90,
-                            "target_site", "$1", "who", "(.+)"
-                          )
-                        )
-                      unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
-                    )
-                    or (
-                      (
-                        (
-                          (
-                            redis:master_site and time() - timestamp(redis:master_site) < 90
-                            unless on (namespace, env, environment, team, scope, target_site) label_replace(
-                              redis_sentinel_node_site_info
-                              and on (namespace, env, environment, team, job, instance, master_name, node) (
-                                redis_sentinel_node_up == 1
-                              ),
-                              "scope", "$1", "master_name", "(.+)"
-                            )
-                          )
-                          * on (namespace, env, environment, team, scope) group_left ()
-                            max by (namespace, env, environment, team, scope) (
-                              (
-                                ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
-                                - on (namespace, env, environment, team, job, instance) group_left ()
-                                  max by (namespace, env, environment, team, job, instance) (
-                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                  )
-                              )
-                              or ha_open_outage_start_timestamp_seconds{service="redis",exported_service=""}
-                            )
-                        )
-                        >= on (namespace, env, environment, team, target_site) group_left ()
-                          max by (namespace, env, environment, team, target_site) (
-                            (
-                              (
-                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                                - on (namespace, env, environment, team, job, instance) group_left ()
-                                  max by (namespace, env, environment, team, job, instance) (
-                                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                                  )
-                              )
-                              or site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                            ) - 2
-                          )
-                      )
-                      unless on (namespace, env, environment, team, target_site)
-                        site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                    )
-                  )
+                and on (namespace, env, environment, team, target_site) (
+                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
                 )
               )
-              and on (namespace, env, environment, team, target_site) (
-                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+            )
+          )
+          or (
+            last_over_time(redis:behind_link[1m]) > time() - 45
+            and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
+            unless on (namespace, env, environment, team, scope) (
+              redis:master_site and time() - timestamp(redis:master_site) < 90
+              unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
+                "scope", "$1", "master_name", "(.+)"
               )
             )
           )
@@ -684,7 +703,8 @@ groups:
                 )
                 or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
               )
-              <= on (namespace, env, environment, team, scope) group_left () (max_over_time(redis:behind_link[65m]) + 90)
+              <= on (namespace, env, environment, team, scope) group_left ()
+                max by (namespace, env, environment, team, scope) (max_over_time(redis:behind_link[65m]) + 90)
             )
             and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
           )

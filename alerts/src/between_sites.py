@@ -76,7 +76,8 @@ def behind_link(service: str, silent: str) -> list[Rule]:
             why="""
                 A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
                 outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the
-                time of the evaluation.""",
+                time of the evaluation. When the link returns, the site responds a moment before the outage ends, so the last value
+                stays until later scrapes.""",
             expr=f"""
                 time() * group by (scope) (
                   {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
@@ -85,6 +86,11 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                     or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1
+                )
+                or (
+                  last_over_time({service}:behind_link[1m]) > time() - scalar({service}:link_check_seconds)
+                  and on () {LINK_DOWN}
+                  unless on (scope) {silent}
                 )""")]
 
 
