@@ -92,6 +92,7 @@ EXPECTED = {
     "site/dns-moved": Expected(set()),
 
     "two-sites/link-restarted": Expected(SILENT_SITE, advice=START_ETCD),
+    "two-sites/link-cut": Expected(SILENT_SITE | {"data_old"}, ("SiteLinkDown",), advice=START_ETCD),
     "two-sites/site-without-power": Expected(SILENT_SITE | RETURNING_SITE | WEB_SERVER, ("PostgresPromoteByHand", "SiteDown")),
 
     "backup/written-in-place": Expected(set()),
