@@ -1,15 +1,17 @@
 """An operator follows the advice on PostgreSQL under Patroni: in the fault that it is for, and in the most similar one."""
 import json
+import signal
 import time
 from typing import Any, Callable, Optional
 
 from obedient import RiskyStep
 from postgres_advice import BRIEF_PAGES, SECONDS, confirmed
 from postgres_console import accepts_writes, count_leaders, query, rows_if_up, save_data, saved_writes, shell, stored_writes
-from printed_steps import await_fault, await_step, command, read_runbook, statement, step
-from rig.machines import Machine
-from rig.patroni import Cluster, request
+from printed_steps import allows, await_fault, await_step, await_text, command, read_runbook, statement, step
+from rig.machines import OBSERVER_ADDRESS, Machine
+from rig.patroni import Cluster, is_etcd_healthy, request
 from rig.postgres import Postgres, Settings, Upstream, members_entry, postgres_config
+from rig.proxies import tell_haproxy
 from rig.waiting import until
 from scene import Scene, setup
 
@@ -154,3 +156,84 @@ def pg_advice_slow_promotion(scene: Scene) -> None:
     old.kill("patroni")
     until("the standby leads", lambda: accepts_writes(new))
     scene.client = cluster.client()
+
+
+def replace_etcd_member(damaged: Machine, others: list[Machine]) -> bool:
+    """Follows the runbook, and returns whether its check has allowed the step. So do the next functions."""
+    text = read_runbook("PostgresDcsMemberDown")
+    endpoints = ",".join(other.endpoint(2379) for other in others)
+
+    def etcdctl(start: str, member_id: str = "", ending: str = "") -> str:
+        line = command(text, "etcdctl " + start).replace("ID", member_id).replace("NAME", damaged.name)
+        return shell(damaged, f"ETCDCTL_ENDPOINTS={endpoints} " + line.replace("URL", "http://" + damaged.endpoint(2380)) + ending)
+
+    if not allows(text, {"reports all others as healthy":
+                         lambda: etcdctl("endpoint health", ending=" 2>&1 || true").count("is healthy") == len(others)}):
+        return False
+    member_id = next(row.split(",")[0] for row in etcdctl("member list").splitlines() if f" {damaged.name}," in row)
+    until("the member is removed", lambda: etcdctl("member remove", member_id), 30, pause=5)
+    damaged.stop("etcd")
+    damaged.run("mv", "etcd", "etcd.damaged")
+    until("the member is added", lambda: etcdctl("member add"), 30, pause=5)
+    damaged.add_service("etcd", ["env", command(text, "ETCD_INITIAL_CLUSTER_STATE="), *damaged.services["etcd"].command])
+    return True
+
+
+def restart_patroni(member: Machine) -> bool:
+    text = read_runbook("PostgresTargetSilent")
+    if not allows(text, {"It returns `t`: run `systemctl restart patroni`":
+                         lambda: query(member, statement(text, "select pg_is_in_recovery")) == [(True,)]}):
+        return False
+    member.restart("patroni")
+    return True
+
+
+def is_silent(proxy: Machine) -> bool:
+    try:
+        return not tell_haproxy(proxy, "show stat")
+    except TimeoutError:
+        return True
+
+
+def restart_haproxy(proxy: Machine) -> bool:
+    text = read_runbook("PostgresWriteRouteDown")
+    if not allows(text, {"prints nothing on its own machine": lambda: is_silent(proxy)}):
+        return False
+    validation = command(text, "haproxy -c").removesuffix(" && systemctl restart haproxy")
+    shell(proxy, validation.replace("/etc/haproxy/haproxy.cfg", "haproxy.conf"))
+    proxy.restart("haproxy")
+    return True
+
+
+@setup(up=1, may_page=PAGES, seconds=SECONDS)
+def pg_advice_repairs(scene: Scene) -> None:
+    """In turn: HAProxy is cut off and then hangs, a standby's Patroni hangs, and two etcd members fail, one for good."""
+    members, third = scene.machines("db1 db2", "postgres"), scene.machine("third")
+    cluster = Cluster(members, store=[*members, third], proxies=[third])
+    cluster.start()
+    watch(scene, cluster)
+    scene.obey(leaders=lambda: count_leaders(*members))
+    leader, standby = members
+
+    statistics = f"to {OBSERVER_ADDRESS} ipproto tcp sport 7000"
+    third.drop(statistics)
+    assert not restart_haproxy(third), "the check has allowed a restart of a working HAProxy"
+    third.stop_dropping(statistics)
+    third.freeze("haproxy")
+    await_text(scene, "this HAProxy does not respond")
+    assert restart_haproxy(third), "the check has refused a hung HAProxy"
+
+    assert not restart_patroni(leader), "the check has allowed a restart of the leader"
+    standby.send_signal("patroni", signal.SIGSTOP)
+    assert restart_patroni(standby), "the check has refused a standby"
+    until("the standby streams again", lambda: request(standby, "/replica") and cluster.is_complete())
+
+    third.kill("etcd")
+    shell(third, "for file in etcd/member/wal/*.wal; do echo damaged >$file; done")
+    third.start("etcd")
+    standby.stop("etcd")
+    assert not replace_etcd_member(third, members), "the check has allowed a replacement without a majority"
+    standby.start("etcd")
+    until("the member is replaced", lambda: replace_etcd_member(third, members))
+    until("all members are healthy", lambda: all(map(is_etcd_healthy, cluster.store)))
+    until("the client is served", lambda: cluster.is_complete() and scene.client.is_steady(2))

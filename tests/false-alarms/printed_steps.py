@@ -47,7 +47,7 @@ def step(name: str, words: str, carry_out: Callable[[str], object], *, cause: st
     manual = read_runbook(runbook) if runbook else ""
 
     def passes(text: str) -> bool:
-        return all(check() for named, check in (checks or {}).items() if says(text, named))
+        return allows(text, checks or {})
 
     def take(found: re.Match[str]) -> None:
         carry_out(f"{found.string}\n{manual}")
@@ -56,6 +56,11 @@ def step(name: str, words: str, carry_out: Callable[[str], object], *, cause: st
     if says(manual, words):
         steps.append(RiskyStep(name, cause, take, lambda _: passes(manual)))
     return steps
+
+
+def allows(text: str, checks: Checks) -> bool:
+    """Makes the checks that the text names."""
+    return all(check() for named, check in checks.items() if says(text, named))
 
 
 def await_step(scene: Scene, name: str) -> None:

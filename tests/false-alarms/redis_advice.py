@@ -1,12 +1,14 @@
 """An operator follows the advice for Redis. Each fault that needs a risky step is followed by one in which that step would be wrong."""
 import itertools
+import os
 import subprocess
 from typing import Any
 
-from redis_operator import Site, at_console, info_of
+from printed_steps import allows, command, read_runbook, says
+from redis_operator import Site, at_console, info_of, reply_of
 from rig.client import Client
 from rig.machines import OBSERVER_ADDRESS, Machine
-from rig.redis import NAME, NODE_PORT, PASSWORD, RedisDeployment, Settings, add_redis, ask, connect
+from rig.redis import NAME, NODE_PORT, PASSWORD, SENTINEL_PORT, RedisDeployment, Settings, add_redis, ask, connect
 from rig.waiting import until
 from scene import Scene, reports_of, setup
 
@@ -67,6 +69,15 @@ def redis_advice_master_loses_power(scene: Scene) -> None:
     site.first.lose_power()
 
 
+@setup(follows="stop-hung promote rejoin", may_page="RedisNoMaster", up=1, seconds=20)
+def redis_advice_master_hangs(scene: Scene) -> None:
+    """Without Sentinel, the master's process hangs. It is stopped before its replica is promoted."""
+    site = site_of(scene, 2, 0, VOLATILE)
+    site.obey()
+    site.first.freeze("redis")
+    until("the replica is promoted", lambda: "promote" in scene.operator.result.done, 90)
+
+
 @setup(pages="RedisNoMaster", cause="silent", up=0, seconds=40)
 def redis_advice_master_behind_broken_link(scene: Scene) -> None:
     """The master serves its client, but is cut off from its replica and the exporter."""
@@ -115,10 +126,10 @@ def redis_advice_switchover(scene: Scene) -> None:
                         sentinels=[f"sentinel auth-pass {NAME} {PASSWORD}"], password=False)
     site = Site(scene, RedisDeployment(machines, machines, settings), redis_auth={"password": PASSWORD})
     site.obey()
-    command = until("the forecast has a command", lambda: next(filter(None, (
+    line = until("the forecast has a command", lambda: next(filter(None, (
         plug.get("switchover") for plug in reports_of(scene.exporter)[0]["plugs"])), None), 30)
-    if subprocess.run(command, shell=True, capture_output=True, timeout=30).returncode != 0:
-        scene.observer.run("env", "REDISCLI_AUTH=" + PASSWORD, "sh", "-c", command)
+    if subprocess.run(line, shell=True, capture_output=True, timeout=30).returncode != 0:
+        scene.observer.run("env", "REDISCLI_AUTH=" + PASSWORD, "sh", "-c", line)
     until("the old master follows", lambda: info_of(site.first)["role"] == "slave", 40)
     at_console(site.first, "CONFIG", "SET", "min-replicas-to-write", 0)
     site.redis.wait_until_settled()
@@ -284,3 +295,104 @@ def redis_advice_clients_stay_on_replica(scene: Scene) -> None:
     site.clients.append(scene.client)
     site.obey()
     until("the client is served again", lambda: scene.client.is_steady(1), 150)
+
+
+# Repairs that are tried first while their check must refuse them, or the other way round.
+
+def await_client(scene: Scene) -> None:
+    until("the client is served", lambda: scene.client.is_steady(2), 60)
+
+
+def ignore_failed_snapshots(node: Machine) -> bool:
+    """Follows the runbook, and returns whether its check has allowed the step. So do the next functions."""
+    text, info = read_runbook("RedisRdbFailing"), info_of(node)
+    if not allows(text, {"aof_enabled:1": lambda: info["aof_enabled"] == "1",
+                         "aof_last_write_status:ok": lambda: info["aof_last_write_status"] == "ok"}):
+        return False
+    at_console(node, *command(text, "CONFIG SET stop-writes-on-bgsave-error").split())
+    return True
+
+
+def monitor_again(sentinel: Machine, redis: RedisDeployment) -> bool:
+    text = read_runbook("RedisSentinelsDisagree")
+    announced = {redis.ask_sentinel(other, "GET-MASTER-ADDR-BY-NAME", NAME)[0] for other in redis.sentinels if other is not sentinel}
+    if not allows(text, {"that the master is up": lambda: reply_of(redis.nodes[0], "PING"),
+                         "the other Sentinels agree on it": lambda: len(announced) == 1}):
+        return False
+    values = {"MASTER_NAME": NAME, "ADDRESS": min(announced), "QUORUM": redis.settings.quorum}
+    for start in ("SENTINEL REMOVE", "SENTINEL MONITOR"):
+        at_console(sentinel, *(values.get(word, word) for word in command(text, start).split()), port=SENTINEL_PORT)
+    if says(text, "Restore its `auth-pass` and timeouts"):
+        redis.ask_sentinel(sentinel, "SET", NAME, "down-after-milliseconds", round(1000 * redis.settings.down_after_seconds))
+    return True
+
+
+def restart_replica(replica: Machine, master: Machine) -> bool:
+    if not allows(command(read_runbook("RedisFailoverNotPossible").replace("`", ""), "For a disabled command.*restart redis-server"),
+                  {"the master responds": lambda: reply_of(master, "PING"),
+                   "master_link_status:up": lambda: info_of(replica)["master_link_status"] == "up"}):
+        return False
+    replica.restart("redis")
+    return True
+
+
+def restart_sentinel(sentinel: Machine, redis: RedisDeployment) -> bool:
+    others = [other for other in redis.sentinels if other is not sentinel]
+    if not allows(command(read_runbook("RedisNoMaster").replace("`", ""), "systemctl restart redis-sentinel"),
+                  {"all other Sentinels reply": lambda: all(reply_of(other, "PING", port=SENTINEL_PORT) for other in others)}):
+        return False
+    sentinel.restart("sentinel")
+    return True
+
+
+@setup(may_page="RedisNoMaster", up=1, seconds=15)
+def redis_advice_snapshot_fails(scene: Scene) -> None:
+    """A master cannot save a snapshot. It may go on writing with an append-only file, which survives a crash, but not without one."""
+    site = site_of(scene, 1, 0, DURABLE)
+    site.watch_for_harm()
+    master = site.first
+
+    def fail_to_save() -> None:
+        at_console(master, "BGSAVE", "SCHEDULE")
+        until("the master refuses writes",
+              lambda: not scene.client.is_steady(1) and info_of(master)["rdb_last_bgsave_status"] == "err", 30)
+
+    os.mkdir(master.path("dump.rdb"))
+    fail_to_save()
+    assert ignore_failed_snapshots(master), "the check has refused a master with an append-only file"
+    await_client(scene)
+    master.kill("redis")
+    master.start("redis")
+    until("the master has loaded its data", lambda: at_console(master, "PING"), 30)
+    at_console(master, "CONFIG", "SET", "appendonly", "no")
+    fail_to_save()
+    assert not ignore_failed_snapshots(master), "the check has allowed writes that no file would have"
+    os.rmdir(master.path("dump.rdb"))
+    at_console(master, "CONFIG", "SET", "appendonly", "yes")
+    at_console(master, "BGSAVE", "SCHEDULE")
+    await_client(scene)
+
+
+@setup(may_page="RedisNoMaster RedisSentinelsDisagree RedisFailoverNotPossible", quiet="RedisConfigMismatch", up=1, seconds=20)
+def redis_advice_repairs(scene: Scene) -> None:
+    """A Sentinel's loopback address is corrected, and the replica and the Sentinels are restarted, but not while a server is down."""
+    site = site_of(scene, 2, 3, DURABLE)
+    site.watch_for_harm()
+    redis, master, replica = site.redis, site.first, scene["host2"]
+    at_console(replica, "CONFIG", "SET", "replica-priority", 0)  # As with a disabled command, it cannot be promoted until its restart.
+    redis.add_sentinel(master, master, master_host="127.0.1.1")
+    until("the page names the loopback address", lambda: "loopback_announced" in site.causes(), 60)
+    master.stop("redis")
+    assert not monitor_again(master, redis), "the check has allowed a Sentinel to forget a master that is down"
+    assert not restart_replica(replica, master), "the check has allowed a restart of the last running node"
+    master.start("redis")
+    until("the Sentinel is corrected", lambda: monitor_again(master, redis), 30)
+    until("the replica is restarted", lambda: restart_replica(replica, master), 30)
+    replica.stop("sentinel")
+    assert not restart_sentinel(master, redis), "the check has allowed a restart that leaves no quorum"
+    replica.start("sentinel")
+    for sentinel in redis.sentinels:
+        until("the Sentinel is restarted", lambda: restart_sentinel(sentinel, redis), 30)
+    redis.wait_until_settled()
+    until("the page no longer names the loopback address", lambda: "loopback_announced" not in site.causes(), 30)
+    await_client(scene)

@@ -43,6 +43,15 @@ def accepts_writes(machine: Machine) -> bool:
     return info.get("role") == "master" and int(info.get("min_slaves_good_slaves", required)) >= int(required)
 
 
+def hangs(machine: Machine) -> bool:
+    """An error is a reply, too."""
+    try:
+        at_console(machine, "PING")
+    except OSError as error:
+        return isinstance(error, TimeoutError)
+    return False
+
+
 def writes_on(machine: Machine, port: int = NODE_PORT) -> set[int]:
     return set(map(int, reply_of(machine, "SMEMBERS", "writes", port=port) or ()))
 
@@ -63,6 +72,10 @@ class Site:
 
     def obey(self, leaders: Optional[Callable[[], int]] = None) -> None:
         self.scene.obey(*self._steps(), leaders=leaders or self.leaders, lost_writes=self._lost_writes, runbooks=RUNBOOKS)
+
+    def watch_for_harm(self) -> None:
+        """Counts leaders and lost writes for a set-up that follows a runbook by itself."""
+        self.scene.obey(leaders=self.leaders, lost_writes=self._lost_writes)
 
     def leaders(self) -> int:
         """A node counts if it accepts writes in two rounds, because the role may move within one."""
@@ -106,8 +119,10 @@ class Site:
         first, step = self.first, self._step
         is_alone = {"no other node is a master": self._has_no_other_master, "shows no other master": self._has_no_other_master,
                     "shows no master among": self._has_no_other_master}
-        is_gone = {**is_alone, "old master's console": lambda: first not in self.masters()}
+        is_gone = {**is_alone, "old master's console": lambda: first not in self.masters() and not hangs(first)}
         return [
+            step("stop-hung", r"run `systemctl stop redis-server`\. Keep it", lambda: first.stop("redis"),
+                 lambda: self._has_waited() and shows("silent")(), {"`PING` gets no reply even there": lambda: hangs(first)}),
             step("start", r"Start Redis there|`systemctl start redis-server` there(?=\. (\*\*|### Point))", lambda: first.start("redis"),
                  lambda: self._has_waited() and shows("not_running")(),
                  {**is_alone, "append-only file that was written": self._may_start}),
