@@ -34,8 +34,8 @@ TEST_F(SiteFaults, AWholeSiteUnreachable) {
     EXPECT_TRUE(WithoutDetails(page, "pgc1"));
     EXPECT_TRUE(page.Is("ha_service_up", {{"service", "postgres"}}, 1));
     EXPECT_LE(Connections(exporter.pid(), proxy.port()), 2);  // the kept one and the canary
-    // What the standby lacks can only have grown.
-    EXPECT_TRUE(page.Has("postgres_ha_replication_lag_seconds", {{"member", "pgc1"}}));
+    // Only the exporter's path is cut. The leader still streams to the standby, so its lag is unknown.
+    EXPECT_FALSE(page.Has("postgres_ha_replication_lag_seconds", {{"member", "pgc1"}}));
   }
   tell("pass");
   frozen.End();
