@@ -67,3 +67,11 @@ void RecordFeeds(Members& members, Instant now) {
   for (auto& [name, streams] : by_name)
     for (Member* m : streams.unreached) RecordFeed(m->feed, streams);
 }
+
+bool StreamsTo(const MemberId& leader, const CommitWaiters& commits, const MemberId& member, const Members& members,
+               Instant now) {
+  const auto senders = std::ranges::count(commits.standbys, member.name);
+  const auto namesakes = std::ranges::count_if(
+      members, [&](auto& other) { return other.first != leader && other.first.name == member.name; });
+  return senders > 0 && (senders >= namesakes || members.at(member).Answers(now));
+}

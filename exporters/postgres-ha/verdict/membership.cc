@@ -80,8 +80,7 @@ ClusterIdentity::Change Membership::ObserveSql(const MemberId& id, const SqlLook
   const auto change = identity_.Observe(id, LabelOf(members_, id) == last_leader, members_, options_, lists_, time.end);
   for (auto& [other_id, other] : members_) {
     other.server.foreign = identity_.IsForeign(other.server.system_identifier);
-    if (look.commits && std::count(look.commits->standbys.begin(), look.commits->standbys.end(), other_id.name) > 0)
-      other.wal.streamed_at = time.end;
+    if (look.commits && StreamsTo(id, *look.commits, other_id, members_, time.end)) other.wal.streamed_at = time.end;
   }
   return change;
 }

@@ -155,6 +155,21 @@ TEST(UnreachedStandby, LagsFromItsLastConfirmationOnceTheStreamStallsOrEnds) {
   }
 }
 
+TEST(UnreachedStandby, HasNoStreamBecauseAnotherSiteHasAMemberOfItsName) {
+  DataSetOptions options = TwoSites();
+  options.sites[1].members.at(0).name = "pg2";
+  DataSet set(options);
+  SqlLook leader = Primary(1000);
+  leader.commits.emplace().standbys = {"pg2"};
+  const std::map<MemberId, SqlLook> looks = {{{"on-premise", "pg1"}, leader},
+                                             {{"on-premise", "pg2"}, Standby(1000, 1, 20)},
+                                             {{"cloud", "pg2"}, Failed(Answer::kNoHandshake)}};
+  for (double at = 0; at < 10; at += 0.25)
+    for (auto& [id, look] : looks) Deliver(set, EvidenceOf(PostgresEyeName(id), id, at, 0, look));
+  EXPECT_THAT(CausesOf(set.Snapshot(NowAt(10))),
+              Contains(testing::Field(&Diagnosis::cause, &cause::kSiteWithoutStandby)));
+}
+
 TEST(UnreachedStandby, SendersAreReadWithAndWithoutPositions) {
   Rows summary = Recorded("f|f|NULL|t|NULL");
   summary.rows[0][4] = "2048 1024 main standby\n-1 -1 \n-1 -1 pg3";
