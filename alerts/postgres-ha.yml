@@ -1376,63 +1376,70 @@ groups:
           (
             (
               (
-                max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                - (postgres:healthy_members:count and time() - timestamp(postgres:healthy_members:count) < 90)
-              ) > 0
-            )
-            and on (namespace, env, environment, team, pg_cluster) (
-              max by (namespace, env, environment, team, pg_cluster) (
-                label_replace(
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="postgres",exported_service=""}
-                    and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
-                  ),
-                  "pg_cluster", "$1", "scope", "(.+)"
-                )
-              ) == 1
-            )
-            unless postgres:sites_without_standby
-            unless (
-              (
-                max by (namespace, env, environment, team, pg_cluster, target_site) (
-                  postgres_ha_patroni_failover_candidates
-                  and time() - timestamp(postgres_ha_patroni_failover_candidates) < 90
-                )
-                and on (namespace, env, environment, team, pg_cluster, target_site) (
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_member_writable and time() - timestamp(postgres_ha_member_writable) < 90
-                  ) == 1
-                )
-                and (
-                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
-                  or (
-                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                    and on (namespace, env, environment, team, pg_cluster) (
-                      max by (namespace, env, environment, team, pg_cluster) (
-                        postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                        unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                          postgres_ha_patroni_role{role="standby_leader"} == 1
+                (
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+                  - (postgres:healthy_members:count and time() - timestamp(postgres:healthy_members:count) < 90)
+                ) > 0
+              )
+              and on (namespace, env, environment, team, pg_cluster) (
+                max by (namespace, env, environment, team, pg_cluster) (
+                  label_replace(
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_service_up{service="postgres",exported_service=""}
+                      and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                    ),
+                    "pg_cluster", "$1", "scope", "(.+)"
+                  )
+                ) == 1
+              )
+              unless postgres:sites_without_standby
+              unless (
+                (
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (
+                    postgres_ha_patroni_failover_candidates
+                    and time() - timestamp(postgres_ha_patroni_failover_candidates) < 90
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) (
+                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                      postgres_ha_member_writable and time() - timestamp(postgres_ha_member_writable) < 90
+                    ) == 1
+                  )
+                  and (
+                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
+                    or (
+                      max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+                      and on (namespace, env, environment, team, pg_cluster) (
+                        max by (namespace, env, environment, team, pg_cluster) (
+                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                            postgres_ha_patroni_role{role="standby_leader"} == 1
+                          )
                         )
-                      )
-                      unless on (namespace, env, environment, team, pg_cluster) (
-                        postgres:sites_without_standby and time() - timestamp(postgres:sites_without_standby) < 90
+                        unless on (namespace, env, environment, team, pg_cluster) (
+                          postgres:sites_without_standby and time() - timestamp(postgres:sites_without_standby) < 90
+                        )
                       )
                     )
                   )
-                )
-              ) == 0
-            )
-          )
-          * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
-            topk by (namespace, env, environment, team, pg_cluster) (
-              1,
-              (
-                postgres:failed_machine:postgres_standby_missing
-                and time() - timestamp(postgres:failed_machine:postgres_standby_missing) < 90
+                ) == 0
               )
-              or on (namespace, env, environment, team, pg_cluster)
-                group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
             )
+            * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+              topk by (namespace, env, environment, team, pg_cluster) (
+                1,
+                (
+                  postgres:failed_machine:postgres_standby_missing
+                  and time() - timestamp(postgres:failed_machine:postgres_standby_missing) < 90
+                )
+                or on (namespace, env, environment, team, pg_cluster)
+                  group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+              )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 2m
         labels:
@@ -1706,6 +1713,10 @@ groups:
             ) == 1
           )
           unless postgres:replication_lag_seconds:fresh
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
+          )
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -3206,28 +3217,34 @@ groups:
         expr: >-
           (
             (
-              min by (namespace, env, environment, team, collector, target) (
-                sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
-              ) == 1
+              (
+                min by (namespace, env, environment, team, collector, target) (
+                  sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
+                ) == 1
+              )
+              unless on (namespace, env, environment, team, collector, target) label_replace(
+                label_join(
+                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                    postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                  ) == 0,
+                  "target", "/", "pg_cluster", "member"
+                ),
+                "collector", "patroni", "", ""
+              )
             )
-            unless on (namespace, env, environment, team, collector, target) label_replace(
-              label_join(
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
-                ) == 0,
-                "target", "/", "pg_cluster", "member"
-              ),
-              "collector", "patroni", "", ""
+            or group by (namespace, env, environment, team, collector, target) (
+              label_replace(
+                label_join(
+                  max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0,
+                  "target", "/", "pg_cluster", "pgbouncer"
+                ),
+                "collector", "pgbouncer", "", ""
+              )
             )
           )
-          or group by (namespace, env, environment, team, collector, target) (
-            label_replace(
-              label_join(
-                max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0,
-                "target", "/", "pg_cluster", "pgbouncer"
-              ),
-              "collector", "pgbouncer", "", ""
-            )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresTargetSilent",alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 2m

@@ -946,7 +946,7 @@ groups:
               )
           )
           unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"RedisNoMaster|RedisBehindLink|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, master_name)
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
           )

@@ -1139,6 +1139,10 @@ groups:
               )
             ) == 0
           )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 2m
         labels:

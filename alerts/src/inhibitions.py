@@ -40,7 +40,7 @@ INHIBITIONS = [
     Inhibition('alertname="SiteLinkDown"',
                'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+", priority=~"P1|P2", ' + OURS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),
-    Inhibition('alertname="SiteLinkDown"', 'alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"'),
+    Inhibition('alertname="SiteLinkDown"', 'alertname=~"PostgresWeakened|SiteVpnDown"'),
     Inhibition('alertname="RedisBehindLink"',
                'alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking'
                '|RedisReplicaMissing|RedisSentinelMissing"', ("master_name",)),

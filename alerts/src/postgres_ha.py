@@ -527,7 +527,7 @@ RULES: list[Rule] = [
         description="""
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one
             more. Find out which member is missing, and why it does not follow.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by=CUT_OFF),
 
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
@@ -980,7 +980,7 @@ RULES: list[Rule] = [
             {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its
             data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A
             Patroni that is down also cannot fail over.{{ end }}""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
     *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby",
                      never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|.+_unverified"),
@@ -1027,7 +1027,7 @@ RULES: list[Rule] = [
         description="""
             No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
             unknown, and so is the data loss of a failover to it.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by={"SiteLinkDown": ""}),
 
     # Events.
 

@@ -273,7 +273,7 @@ RULES: list[Rule] = [
                 "replica_of_unknown_host|replica_unreached")
         + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
-        covered_by={"RedisNoMaster|SiteLost": "master_name"}),
+        covered_by={"RedisNoMaster|RedisBehindLink|SiteLost": "master_name"}),
 
     *weakened("Redis", "redis", "redis", "master_name"),
 

@@ -503,7 +503,7 @@ RULES: list[Rule] = [
         description="""
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site"}),
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,

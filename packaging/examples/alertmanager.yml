@@ -81,7 +81,7 @@ inhibit_rules:
     target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   - source_matchers: ['alertname="SiteLinkDown"']
-    target_matchers: ['alertname=~"PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"']
+    target_matchers: ['alertname=~"PostgresWeakened|SiteVpnDown"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="RedisBehindLink"']
     target_matchers: ['alertname=~"RedisWeakened|RedisRtoMissed|RedisFailoverNotPossible|RedisReplicationLag|RedisNobodyLooking|RedisReplicaMissing|RedisSentinelMissing"']

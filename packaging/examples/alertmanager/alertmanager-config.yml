@@ -67,7 +67,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "PostgresWeakened|PostgresTargetSilent|PostgresLagUnknown|SiteVpnDown"}
+        - {name: alertname, matchType: "=~", value: "PostgresWeakened|SiteVpnDown"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "RedisBehindLink"}
