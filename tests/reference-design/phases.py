@@ -191,7 +191,7 @@ def tunnel_cut(world):
     link_pages = notified(world, "SiteLinkDown")
     assert sorted((one["sender"], one["site"]) for one in link_pages) == [("10.0.0.1", "cloud"), ("10.0.0.2", "on-premise")], link_pages
     assert all(re.search("link.*do not promote", one["summary"]) for one in link_pages), link_pages
-    assert pages(world) == ["SiteLinkDown"] * 2, pages(world)
+    assert [one["alertname"] for one in world.notifications if one["alertname"] not in EVENTS] == ["SiteLinkDown"] * 2, world.notifications
     # Alertmanager may have held these back, and an alert that is only pending now would fire later.
     for site in world.sites:
         untrue = site.query('max_over_time(ALERTS{alertname=~"PostgresPromoteByHand|PostgresNoLeader|PostgresRtoMissed",'
@@ -237,7 +237,6 @@ def down_and_up(world):
     def redis_nodes():
         return {(one["master_name"], one["node"]) for one in world.cloud.query("redis_sentinel_node_up == 1")}
 
-    before = redis_nodes()
     # In the cloud, the exporters keep running and see the containers move.
     world.cloud.stop_project()
     world.cloud.project("up", "-d")
@@ -251,7 +250,9 @@ def down_and_up(world):
     site.suite("up", "-d")
     eventually("the standbys stream again", world.standbys_stream)
     eventually("the Pi-holes are monitored again", lambda: world.cloud.query("pihole_filtering == 3"))
-    eventually("all Redis nodes have new addresses", lambda: len(redis_nodes() - before) == 6)
+    # The cloud keeps its network, where Docker may give a freed address to a Redis again.
+    eventually("all Redis nodes are up, those on-premise in the new network", lambda: len(nodes := redis_nodes()) == 6 and all(
+        node.startswith("172.19.") for master, node in nodes if master.startswith("on-premise/")))
     eventually("the waiting times of the pages have passed", lambda: site.query(
         'time() - max(sentinel_exporter_start_time_seconds) > 180'))
     await_quiet(world)
