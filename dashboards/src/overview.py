@@ -143,7 +143,7 @@ def prospects() -> list[Json]:
     ports = f"{called(works(WRITE_PORT, 'scope'), 'PostgreSQL', 'scope')} or {called(works(REDIS_PORT, 'scope'), 'Redis', 'scope')}"
     return [
         table("Active database primary", """The server that accepts writes. Two rows for one service mean a split brain:
-              two servers accept writes. NONE: writes fail. For both, see the runbook under Active alerts.""", (15, 5),
+              see its runbook. NONE: writes fail; see the runbook under Active alerts.""", (15, 5),
               [Query(f"max by (what, leader) ({leaders})"),
                Query(f"max by (what) ({of_databases(split_brain)}) * 0 - 2 or max by (what) ({state})"),
                Query(f"max by (what) ({ports})"),
