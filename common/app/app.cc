@@ -22,6 +22,7 @@
 #include "common/system/internal_error.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
+#include "common/verdict/cause.h"
 
 namespace {
 
@@ -57,6 +58,7 @@ std::vector<Flag> Flags(const Exporter& exporter) {
       {"check-config", "[connect]", "check the configuration and exit; connect: also query every server", "",
        "config.check"},
       {"list-metrics", "[json]", "print all metrics as a Markdown table or JSON and exit"},
+      {"list-causes", "", "print all causes with their levels and alerts as JSON and exit"},
       {"state.dir", "DIRECTORY", "directory for state that survives a restart; default: $STATE_DIRECTORY", state},
       {"log.level", "LEVEL", "lowest level to log: debug, info, warn or error", "info"},
       {"log.format", "FORMAT", "logfmt or json", "logfmt"},
@@ -157,6 +159,7 @@ int Main(const Exporter& exporter, int argc, char** argv) {
   if (auto wrong = Use(flags); !wrong.empty()) return Complain(exporter.name, wrong, 2);
   if (on("list-metrics"))
     return std::fputs(ListMetrics(Value(flags, "list-metrics") == "json").c_str(), stdout), 0;
+  if (on("list-causes")) return std::fputs(ListCauses().c_str(), stdout), 0;
   if (on("check-config")) {
     PrepareProcess();
     ConfigureLog(Level::kError, LogFormat::kLogfmt);  // what is wrong stands in the answer

@@ -32,7 +32,7 @@ struct Exporter {
 
 // Runs an exporter until SIGTERM or SIGINT: flags, configuration, signals, HTTP, reload (SIGHUP,
 // and POST /-/reload with --web.enable-lifecycle), state, drain. Returns the exit code: 0 after a
-// signal or a question answered (--help, --version, --check-config, --list-metrics), 1 when it
+// signal or a question answered (--help, --version, --check-config, --list-*), 1 when it
 // cannot start, 2 for a wrong command line. On SIGTERM it says "not ready", finishes the scrapes in
 // flight (12 s at most), lets all targets leave after the look in flight, if there is one (20 s at
 // most; a second signal ends that at once), and exits without joining threads that may be stuck in a

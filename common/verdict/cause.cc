@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "common/text/json_writer.h"
 #include "common/verdict/words.h"
 
 namespace {
@@ -21,12 +22,15 @@ std::string_view FaultLevelName(FaultLevel level) {
   return kNames[static_cast<int>(level)];
 }
 
-FaultLevel LevelOf(const Found& found) { return found.cause->level; }
+std::vector<const Cause*>& DefinedCauses() {
+  static auto* causes = new std::vector<const Cause*>();
+  return *causes;
+}
+
+FaultLevel LevelOf(const Found& found) { return found.fault().level; }
 
 std::string InWords(const Found& found) {
-  return (found.who.empty() ? Capitalised(std::string(found.cause->is))
-                            : found.who + ": " + std::string(found.cause->is)) +
-         ".";
+  return (found.who.empty() ? Capitalised(found.WithDetail()) : found.who + ": " + found.WithDetail()) + ".";
 }
 
 std::string CardTitle(const std::string& what, Tri works, Grade grade) {
@@ -37,6 +41,18 @@ std::string CardTitle(const std::string& what, Tri works, Grade grade) {
 }
 
 }  // namespace
+
+Cause::Cause(std::string_view label, std::string_view text, std::string_view advice, std::string_view runbook_name,
+             FaultLevel fault_level)
+    : Cause(label, text, advice, runbook_name, fault_level, fault_level == FaultLevel::kNote ? "" : runbook_name) {}
+
+Cause::Cause(std::string_view label, std::string_view text, std::string_view advice, std::string_view runbook_name,
+             FaultLevel fault_level, std::string_view alert_name)
+    : name(label), is(text), do_now(advice), runbook(runbook_name), level(fault_level), alert(alert_name) {
+  DefinedCauses().push_back(this);
+}
+
+std::string Found::WithDetail() const { return std::string(is()) + (detail.empty() ? "" : " (" + detail + ")"); }
 
 FaultLevel WorstLevel(const std::vector<Found>& found) {
   return found.empty() ? FaultLevel::kNote : LevelOf(*std::ranges::max_element(found, {}, LevelOf));
@@ -68,8 +84,24 @@ ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vec
 }
 
 void ShowCauses(std::string_view service, std::string_view scope, const std::vector<Found>& found, Samples& out) {
-  for (auto& [cause, who] : found) {
-    out.Add(kCause, {service, scope, who, cause->name, cause->is}, 1);
-    out.Add(kCauseLevel, {service, scope, who, cause->name, cause->is, FaultLevelName(cause->level), cause->alert}, 1);
+  for (const Found& each : found) {
+    const Cause& fault = each.fault();
+    out.Add(kCause, {service, scope, each.who, each.cause->name, each.is()}, 1);
+    out.Add(kCauseLevel,
+            {service, scope, each.who, each.cause->name, each.is(), FaultLevelName(fault.level), fault.alert}, 1);
   }
+}
+
+std::string ListCauses() {
+  std::vector<const Cause*> causes = DefinedCauses();
+  std::ranges::stable_sort(causes, {}, &Cause::name);
+  JsonArray list;
+  for (const Cause* cause : causes)
+    list.push_back(JsonObject{{"name", cause->name},
+                              {"is", cause->is},
+                              {"do_now", cause->do_now},
+                              {"runbook", cause->runbook},
+                              {"level", FaultLevelName(cause->level)},
+                              {"alert", cause->alert}});
+  return JsonValue(list).text() + "\n";
 }

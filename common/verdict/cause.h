@@ -18,20 +18,40 @@ enum class FaultLevel {
   kOutage,  // The application is not served: P0 or P1.
 };
 
-// A fault whose level depends on the situation has an entry for each level. Such entries may share their name.
+// A cause is a constant at namespace scope. Defining one adds it to the program's catalogue, which --list-causes
+// prints. It cannot be copied, so a level that depends on the situation is always set with Found::judged_as.
 struct Cause {
-  std::string_view name;     // The label `cause`, such as "disk_full".
+  // The arguments are the members below, in their order. By default the alert is that of the runbook, and a note has
+  // none.
+  Cause(std::string_view label, std::string_view text, std::string_view advice, std::string_view runbook_name,
+        FaultLevel fault_level);
+  Cause(std::string_view label, std::string_view text, std::string_view advice, std::string_view runbook_name,
+        FaultLevel fault_level, std::string_view alert_name);
+  Cause(const Cause&) = delete;
+  Cause& operator=(const Cause&) = delete;
+
+  std::string_view name;     // The label `cause`, such as "disk_full". Several causes may share it.
   std::string_view is;       // Follows the name of the affected server: "pg1: the disk is full".
   std::string_view do_now;   // Advice as a full sentence. Empty if only the runbook can give it.
   std::string_view runbook;  // The name of an alert.
   FaultLevel level;
-  // The alert that fires if the fault lasts. A defect without one of its own names its exporter's *NeedsAttention.
-  std::string_view alert = level == FaultLevel::kNote ? std::string_view() : runbook;
+  // The alert that fires if the fault lasts. A defect without one of its own names its exporter's *NeedsAttention,
+  // which also fires for any other cause above a note that no alert reports.
+  std::string_view alert;
 };
 
+// A cause that applies now.
 struct Found {
   const Cause* cause;
   std::string who = {};  // The stable name of a member, node or location. Empty for the service itself.
+  // The fault whose level and alert apply instead. A stopped server is a missing standby, or the reason for an outage.
+  const Cause* judged_as = nullptr;
+  std::string wording = {};  // Replaces the cause's text where more is known. It becomes a label, so it must be stable.
+  std::string detail = {};   // Follows the text on the status page only, so it may have figures or quote a server.
+
+  const Cause& fault() const { return judged_as != nullptr ? *judged_as : *cause; }
+  std::string_view is() const { return wording.empty() ? cause->is : wording; }
+  std::string WithDetail() const;  // "its replay lags (4 min)"
 };
 
 // Returns kNote if nothing was found.
@@ -48,3 +68,6 @@ ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vec
 
 // Adds ha_cause_info and ha_cause_level_info for each cause.
 void ShowCauses(std::string_view service, std::string_view scope, const std::vector<Found>& found, Samples& out);
+
+// Returns all causes of the program as a JSON array, sorted by name.
+std::string ListCauses();

@@ -67,7 +67,7 @@ enum Row {
 };
 
 // The worst comes last. The fault of one Pi-hole is a defect, because clients use another one.
-constexpr PiholeCause kCauses[] = {
+const PiholeCause kCauses[] = {
     {{"no_ads_listed", "it resolves names, but blocks none of the well-known ad domains, which may not be on its lists",
       "In the exporter's configuration, set the query of the probe 'blocked' to a name on its lists.",
       "PiholeBlockingUnknown", FaultLevel::kDefect},
@@ -253,12 +253,11 @@ constexpr PiholeCause kCauses[] = {
 };
 static_assert(std::size(kCauses) == kRows);
 
-constexpr Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown",
-                       FaultLevel::kOutage};
-constexpr Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names", "", "PiholesDown",
+const Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown", FaultLevel::kOutage};
+const Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names", "", "PiholesDown",
+                         FaultLevel::kDanger};
+const Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "", "PiholeNobodyLooking",
                              FaultLevel::kDanger};
-constexpr Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "",
-                                 "PiholeNobodyLooking", FaultLevel::kDanger};
 
 Row OfUnknown(const CauseFacts& f) {
   if (f.degradation.queries_refused) return kQueriesRefused;

@@ -6,7 +6,7 @@
 
 // The catalogue of reasons why a data set is down, degraded, or unable to fail over. The status page, the log,
 // ha_cause_info and the alerts all use its wording. verdict/diagnosis.h decides which entries apply. An entry that only
-// explains a worse fault takes the level of that fault: see Diagnosis::judged_as.
+// explains a worse fault takes the level of that fault: see Found::judged_as.
 
 namespace cause {
 

@@ -1,7 +1,5 @@
 #include "exporters/redis-sentinel/causes.h"
 
-#include <map>
-
 namespace {
 
 // Alerts and their runbooks.
@@ -16,30 +14,29 @@ constexpr char kNeedsAttention[] = "RedisNeedsAttention";
 
 }  // namespace
 
-constexpr Cause kNotRunning{
+const Cause kNotRunning{
     "not_running", "the connection is refused, so Redis is not running",
     "Check its data files as the runbook describes before you start it, because its replicas copy whatever it loads.",
     kNoMaster, FaultLevel::kOutage};
-constexpr Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so Redis is not running",
-                                      "Start Redis there.", kNoMaster, FaultLevel::kOutage};
-constexpr Cause kMasterUnresponsive{"silent", "it does not respond",
-                                    "Its machine may have failed, or only the link to it. Check from its console or "
-                                    "from a client's host, and promote nothing before that.",
-                                    kNoMaster, FaultLevel::kOutage};
-constexpr Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
-                           FaultLevel::kOutage};
-constexpr Cause kUnknownMaster{
+const Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so Redis is not running",
+                                  "Start Redis there.", kNoMaster, FaultLevel::kOutage};
+const Cause kMasterUnresponsive{"silent", "it does not respond",
+                                "Its machine may have failed, or only the link to it. Check from its console or "
+                                "from a client's host, and promote nothing before that.",
+                                kNoMaster, FaultLevel::kOutage};
+const Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
+                       FaultLevel::kOutage};
+const Cause kUnknownMaster{
     "replica_of_unknown_host", "it has become a replica of an unknown host",
     "Read its log, which names the client that ran REPLICAOF. If that host is not yours, treat it as a break-in.",
     kNoMaster, FaultLevel::kOutage};
 
-constexpr Cause kBusy{"busy", "a script or a module command blocks it",
-                      "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster,
-                      FaultLevel::kOutage};
-constexpr Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
-                                "Check whether its host or container runs, and look up its name.", kNoMaster,
-                                FaultLevel::kOutage};
-constexpr Cause kEmptied{
+const Cause kBusy{"busy", "a script or a module command blocks it",
+                  "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster, FaultLevel::kOutage};
+const Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
+                            "Check whether its host or container runs, and look up its name.", kNoMaster,
+                            FaultLevel::kOutage};
+const Cause kEmptied{
     "emptied",
     "it has lost at least half of its keys, and another node still has them",
     "Do not make it a master, and restart no node. Save the data of the others, as the runbook describes.",
@@ -47,135 +44,133 @@ constexpr Cause kEmptied{
     FaultLevel::kOutage,
     kNoMaster};
 
-constexpr Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
-                                    "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster,
-                                    FaultLevel::kOutage};
-constexpr Cause kNotAccepting{
+const Cause kExpiredCertificate{"certificate_expired", "its TLS certificate has expired, so new clients reject it",
+                                "Renew the certificate, and load it with CONFIG SET tls-cert-file.", kNoMaster,
+                                FaultLevel::kOutage};
+const Cause kNotAccepting{
     "not_accepting",
     "it accepts no new connections: it is out of file descriptors, bind changed, or a firewall blocks them",
     "Read its log, and try redis-cli from a client's host.", kNoMaster, FaultLevel::kOutage};
-constexpr Cause kApplicationRejected{"application_rejected",
-                                     "it rejects the application's user or password",
-                                     "Check ACL LOG there. Users are not replicated.",
-                                     "RedisClientsRefused",
-                                     FaultLevel::kOutage,
-                                     kNoMaster};
-constexpr Cause kApplicationFails{"application_fails",
-                                  "the application's command fails there",
-                                  "Check ACL LOG there, and run the command as the application.",
-                                  "RedisClientsRefused",
-                                  FaultLevel::kOutage,
-                                  kNoMaster};
-constexpr Cause kNewClientUnchecked{
+const Cause kApplicationRejected{"application_rejected",
+                                 "it rejects the application's user or password",
+                                 "Check ACL LOG there. Users are not replicated.",
+                                 "RedisClientsRefused",
+                                 FaultLevel::kOutage,
+                                 kNoMaster};
+const Cause kApplicationFails{"application_fails",
+                              "the application's command fails there",
+                              "Check ACL LOG there, and run the command as the application.",
+                              "RedisClientsRefused",
+                              FaultLevel::kOutage,
+                              kNoMaster};
+const Cause kNewClientUnchecked{
     "new_client_unchecked",
     "the exporter's login fails on a new connection, so it is unknown whether clients can connect",
     "Correct the exporter's password, certificate or rights.", kNobodyLooking, FaultLevel::kDanger};
 
-constexpr Cause kRouteRefused{
-    "route_refused", "the connection is refused, so no proxy is running or the Service has no endpoint",
-    "Start the proxy, or check the Service's selector.", kWriteRouteDown, FaultLevel::kOutage};
-constexpr Cause kRouteSilent{"route_silent", "no server responds behind it, or its name does not resolve",
-                             "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown,
-                             FaultLevel::kOutage};
-constexpr Cause kRouteRejects{"route_rejects", "the server behind it is loading, busy or cut off from its master", "",
-                              kWriteRouteDown, FaultLevel::kOutage};
-constexpr Cause kRouteToReplica{"route_to_replica", "it sends clients to a replica, where writes fail",
-                                "Make the proxy or Service select only the master.", kWriteRouteDown,
-                                FaultLevel::kOutage};
-constexpr Cause kRouteToOtherMaster{
+const Cause kRouteRefused{"route_refused",
+                          "the connection is refused, so no proxy is running or the Service has no endpoint",
+                          "Start the proxy, or check the Service's selector.", kWriteRouteDown, FaultLevel::kOutage};
+const Cause kRouteSilent{"route_silent", "no server responds behind it, or its name does not resolve",
+                         "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown,
+                         FaultLevel::kOutage};
+const Cause kRouteRejects{"route_rejects", "the server behind it is loading, busy or cut off from its master", "",
+                          kWriteRouteDown, FaultLevel::kOutage};
+const Cause kRouteToReplica{"route_to_replica", "it sends clients to a replica, where writes fail",
+                            "Make the proxy or Service select only the master.", kWriteRouteDown, FaultLevel::kOutage};
+const Cause kRouteToOtherMaster{
     "route_to_other_master", "it sends clients to a server other than the master, where their writes are lost",
     "Make the proxy or Service select only the master.", kWriteRouteDown, FaultLevel::kOutage};
 
-constexpr Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's login or command",
-                                  "Correct the exporter's user or password for Redis.", kNobodyLooking,
-                                  FaultLevel::kDanger};
-constexpr Cause kPathBlocked{
+const Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's login or command",
+                              "Correct the exporter's user or password for Redis.", kNobodyLooking,
+                              FaultLevel::kDanger};
+const Cause kPathBlocked{
     "way_closed",
     "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout", "",
     kNobodyLooking, FaultLevel::kDanger};
-constexpr Cause kNotMonitored{
+const Cause kNotMonitored{
     "not_monitored", "none of the responding Sentinels monitors it",
     "Find out whether it was retired. If not, the runbook says how to add it to the Sentinels again.", kNoMaster,
     FaultLevel::kOutage};
 
-constexpr Cause kUnclear{"unclear", "the exporter cannot tell from this version's INFO whether it accepts writes", "",
-                         kNobodyLooking, FaultLevel::kDanger};
+const Cause kUnclear{"unclear", "the exporter cannot tell from this version's INFO whether it accepts writes", "",
+                     kNobodyLooking, FaultLevel::kDanger};
 
-constexpr Cause kUnfamiliarErrors{
+const Cause kUnfamiliarErrors{
     "unfamiliar_errors", "it returns an error that the exporter does not know, and has accepted no write since",
     "Try a write. The canary would settle this automatically.", kNobodyLooking, FaultLevel::kDanger};
-constexpr Cause kClusterMode{"cluster_mode",
-                             "it is in cluster mode, where INFO does not show whether writes are accepted",
-                             "Enable the canary, which settles this.", kNobodyLooking, FaultLevel::kDanger};
+const Cause kClusterMode{"cluster_mode", "it is in cluster mode, where INFO does not show whether writes are accepted",
+                         "Enable the canary, which settles this.", kNobodyLooking, FaultLevel::kDanger};
 
-constexpr Cause kSecondMaster{"second_master", "it accepts writes, although another node is the master", "",
-                              "RedisSplitBrain", FaultLevel::kOutage};
+const Cause kSecondMaster{"second_master", "it accepts writes, although another node is the master", "",
+                          "RedisSplitBrain", FaultLevel::kOutage};
 
-constexpr Cause kRivalMaster{
+const Cause kRivalMaster{
     "rival_master", "some configured Sentinels announce it as the master, and the others announce an unrelated one", "",
     "RedisSplitBrain", FaultLevel::kOutage};
 
-constexpr Cause kUnannouncedMaster{
+const Cause kUnannouncedMaster{
     "works_elsewhere", "it accepts writes, but the Sentinels send clients to an address that does not respond",
     "Check the announced master from its console, and compare the nodes' data, as the runbook describes.", kNoMaster,
     FaultLevel::kOutage};
 
-constexpr Cause kLoopbackAnnounced{"loopback_announced",
-                                   "it sends clients to a loopback address, so those on other hosts fail",
-                                   "Check that the master is up and that the other Sentinels agree on it. Then repeat "
-                                   "SENTINEL MONITOR there with its real address, as the runbook describes.",
-                                   "RedisSentinelsDisagree", FaultLevel::kDanger};
-constexpr Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
-constexpr Cause kTooManyClients{"no_room",
-                                "it has reached maxclients and refuses new connections",
-                                "Check CLIENT LIST for their source, or raise maxclients.",
-                                "RedisClientsNearLimit",
-                                FaultLevel::kOutage,
-                                kNoMaster};
-constexpr Cause kForeignServer{
+const Cause kLoopbackAnnounced{"loopback_announced",
+                               "it sends clients to a loopback address, so those on other hosts fail",
+                               "Check that the master is up and that the other Sentinels agree on it. Then repeat "
+                               "SENTINEL MONITOR there with its real address, as the runbook describes.",
+                               "RedisSentinelsDisagree", FaultLevel::kDanger};
+const Cause kRespondsSlowly{"slow", "it responds slowly", "", kNobodyLooking, FaultLevel::kNote};
+const Cause kTooManyClients{"no_room",
+                            "it has reached maxclients and refuses new connections",
+                            "Check CLIENT LIST for their source, or raise maxclients.",
+                            "RedisClientsNearLimit",
+                            FaultLevel::kOutage,
+                            kNoMaster};
+const Cause kForeignServer{
     "foreign",
     "it holds a different data set, so its address was reused or it belongs to another deployment",
     "",
     kReplicaListWrong,
     FaultLevel::kDefect,
     kNeedsAttention};
-constexpr Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing, FaultLevel::kDefect};
-constexpr Cause kReplicaUnreached{
+const Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing, FaultLevel::kDefect};
+const Cause kReplicaUnreached{
     "replica_unreached", "the exporter cannot reach it, but it keeps acknowledging the master's writes",
     "Check the path from the exporter to it, and the key address_map.", kReplicaMissing, FaultLevel::kDefect};
-constexpr Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
-                               "Set a password there.", kReplicaMissing, FaultLevel::kDefect};
-constexpr Cause kOtherPassword{
+const Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
+                           "Set a password there.", kReplicaMissing, FaultLevel::kDefect};
+const Cause kOtherPassword{
     "other_password",
     "it rejects the exporter's login, and the Sentinels consider it down, so its password may differ from the master's",
     "Give it the master's requirepass and ACL users. The Sentinels use one login for all nodes.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kReplicaMissing};
-constexpr Cause kNotReplicating{"not_following", "it is not connected to the master", "", kReplicaMissing,
-                                FaultLevel::kDefect};
-constexpr Cause kReplicaRejected{
+const Cause kNotReplicating{"not_following", "it is not connected to the master", "", kReplicaMissing,
+                            FaultLevel::kDefect};
+const Cause kReplicaRejected{
     "replica_rejected", "it is not connected to the master, which is rejecting logins, so its masterauth may be wrong",
     "Check masterauth and masteruser there.", kReplicaMissing, FaultLevel::kDefect};
-constexpr Cause kRepeatedFullCopies{
+const Cause kRepeatedFullCopies{
     "repeated_full_copies",
     "its full copies keep starting over: client-output-buffer-limit or repl-timeout may be too low",
     "Read the master's log, which names the limit.", kReplicaMissing, FaultLevel::kDefect};
-constexpr Cause kWritesToReplica{"writes_to_replica", "it is a replica, and clients keep trying to write to it",
-                                 "Point those clients at the master.", "RedisReadOnlyErrors", FaultLevel::kDanger};
-constexpr Cause kWritableReplica{"writable_replica",
-                                 "it is a replica but accepts writes, which never reach the master",
-                                 "Run CONFIG SET replica-read-only yes there.",
-                                 kReplicaMissing,
-                                 FaultLevel::kDefect,
-                                 kNeedsAttention};
-constexpr Cause kStaleEntry{"stale_entry",
-                            "the Sentinels still list this address, but the replica has moved or was replaced",
-                            "Check that this server is gone for good. The runbook then says how to remove its entry.",
-                            kReplicaListWrong, FaultLevel::kDefect};
-constexpr Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
-                          FaultLevel::kDanger};
-constexpr Cause kListedTwice{
+const Cause kWritesToReplica{"writes_to_replica", "it is a replica, and clients keep trying to write to it",
+                             "Point those clients at the master.", "RedisReadOnlyErrors", FaultLevel::kDanger};
+const Cause kWritableReplica{"writable_replica",
+                             "it is a replica but accepts writes, which never reach the master",
+                             "Run CONFIG SET replica-read-only yes there.",
+                             kReplicaMissing,
+                             FaultLevel::kDefect,
+                             kNeedsAttention};
+const Cause kStaleEntry{"stale_entry",
+                        "the Sentinels still list this address, but the replica has moved or was replaced",
+                        "Check that this server is gone for good. The runbook then says how to remove its entry.",
+                        kReplicaListWrong, FaultLevel::kDefect};
+const Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
+                      FaultLevel::kDanger};
+const Cause kListedTwice{
     "listed_twice",
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",
     "Check that all servers are up. The runbook then says how to remove the second entry.",
@@ -183,120 +178,120 @@ constexpr Cause kListedTwice{
     FaultLevel::kDefect,
     kNeedsAttention};
 
-constexpr Cause kLoadingData{"loading",
-                             "it is still loading its data",
-                             "Wait. INFO persistence shows the remaining time.",
-                             kWritesRefused,
-                             FaultLevel::kOutage,
-                             kNoMaster};
-constexpr Cause kAofUnwritable{"aof",
-                               "it cannot write its append-only file, most often because the disk is full",
-                               "Free space on its disk.",
-                               "RedisAofWriteFailing",
-                               FaultLevel::kOutage,
-                               kNoMaster};
-constexpr Cause kOutOfMemory{"memory",
-                             "it has reached maxmemory and cannot evict any key",
-                             "Raise maxmemory if its host has the memory, and find out what has grown.",
-                             "RedisMemoryNearLimit",
-                             FaultLevel::kOutage,
-                             kNoMaster};
-constexpr Cause kClientsPaused{"paused",
-                               "its clients are paused",
-                               "Check whether a switchover or an upgrade has paused them, and let that finish.",
+const Cause kLoadingData{"loading",
+                         "it is still loading its data",
+                         "Wait. INFO persistence shows the remaining time.",
+                         kWritesRefused,
+                         FaultLevel::kOutage,
+                         kNoMaster};
+const Cause kAofUnwritable{"aof",
+                           "it cannot write its append-only file, most often because the disk is full",
+                           "Free space on its disk.",
+                           "RedisAofWriteFailing",
+                           FaultLevel::kOutage,
+                           kNoMaster};
+const Cause kOutOfMemory{"memory",
+                         "it has reached maxmemory and cannot evict any key",
+                         "Raise maxmemory if its host has the memory, and find out what has grown.",
+                         "RedisMemoryNearLimit",
+                         FaultLevel::kOutage,
+                         kNoMaster};
+const Cause kClientsPaused{"paused",
+                           "its clients are paused",
+                           "Check whether a switchover or an upgrade has paused them, and let that finish.",
+                           kWritesRefused,
+                           FaultLevel::kOutage,
+                           kNoMaster};
+const Cause kInFailoverCommand{"failover",
+                               "it is waiting for a FAILOVER command to finish",
+                               "Wait. If it does not end, run ROLE on each replica, and follow the runbook.",
                                kWritesRefused,
                                FaultLevel::kOutage,
                                kNoMaster};
-constexpr Cause kInFailoverCommand{"failover",
-                                   "it is waiting for a FAILOVER command to finish",
-                                   "Wait. If it does not end, run ROLE on each replica, and follow the runbook.",
-                                   kWritesRefused,
-                                   FaultLevel::kOutage,
-                                   kNoMaster};
-constexpr Cause kShuttingDown{"shutdown",
-                              "it is waiting for its replicas before it shuts down",
-                              "Wait. That takes at most shutdown-timeout, by default 10 s.",
-                              kWritesRefused,
-                              FaultLevel::kOutage,
-                              kNoMaster};
-constexpr Cause kTooFewReplicas{"replicas",
-                                "it has fewer replicas than min-replicas-to-write requires",
-                                "Find out why its replicas are not connected. One of them may have been promoted.",
-                                kWritesRefused,
-                                FaultLevel::kOutage,
-                                kNoMaster};
-constexpr Cause kSnapshotFailed{"rdb",
-                                "it could not save its data to disk (RDB)",
-                                "Free space on its disk, then run BGSAVE there.",
-                                "RedisRdbFailing",
-                                FaultLevel::kOutage,
-                                kNoMaster};
-constexpr Cause kClusterDown{"cluster",
-                             "it is in cluster mode and rejects commands with CLUSTERDOWN",
-                             "Run CLUSTER INFO there, and find out why it is in cluster mode.",
-                             kWritesRefused,
-                             FaultLevel::kOutage,
-                             kNoMaster};
-constexpr Cause kCanaryFails{"canary",
-                             "it responds, but the canary's writes fail",
-                             "Read the log of the node.",
-                             kWritesRefused,
-                             FaultLevel::kOutage,
-                             kNoMaster};
+const Cause kShuttingDown{"shutdown",
+                          "it is waiting for its replicas before it shuts down",
+                          "Wait. That takes at most shutdown-timeout, by default 10 s.",
+                          kWritesRefused,
+                          FaultLevel::kOutage,
+                          kNoMaster};
+const Cause kTooFewReplicas{"replicas",
+                            "it has fewer replicas than min-replicas-to-write requires",
+                            "Find out why its replicas are not connected. One of them may have been promoted.",
+                            kWritesRefused,
+                            FaultLevel::kOutage,
+                            kNoMaster};
+const Cause kSnapshotFailed{"rdb",
+                            "it could not save its data to disk (RDB)",
+                            "Free space on its disk, then run BGSAVE there.",
+                            "RedisRdbFailing",
+                            FaultLevel::kOutage,
+                            kNoMaster};
+const Cause kClusterDown{"cluster",
+                         "it is in cluster mode and rejects commands with CLUSTERDOWN",
+                         "Run CLUSTER INFO there, and find out why it is in cluster mode.",
+                         kWritesRefused,
+                         FaultLevel::kOutage,
+                         kNoMaster};
+const Cause kCanaryFails{"canary",
+                         "it responds, but the canary's writes fail",
+                         "Read the log of the node.",
+                         kWritesRefused,
+                         FaultLevel::kOutage,
+                         kNoMaster};
 const std::vector<const Cause*> kWriteRefusals = {
     &kLoadingData,  &kAofUnwritable,  &kOutOfMemory,    &kClientsPaused, &kInFailoverCommand,
     &kShuttingDown, &kTooFewReplicas, &kSnapshotFailed, &kClusterDown,   &kCanaryFails};
 
-constexpr Cause kNoSentinel{"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers", FaultLevel::kDanger};
-constexpr Cause kNoQuorum{"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible,
-                          FaultLevel::kDanger};
-constexpr Cause kNoMajority{"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible,
-                            FaultLevel::kDanger};
-constexpr Cause kSentinelsRejected{
+const Cause kNoSentinel{"no_sentinel", "no Sentinel responds", "", "RedisNoSentinelAnswers", FaultLevel::kDanger};
+const Cause kNoQuorum{"no_quorum", "fewer Sentinels respond than the quorum requires", "", kFailoverNotPossible,
+                      FaultLevel::kDanger};
+const Cause kNoMajority{"no_majority", "only a minority of the Sentinels responds", "", kFailoverNotPossible,
+                        FaultLevel::kDanger};
+const Cause kSentinelsRejected{
     "sentinels_rejected",
     "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user is missing or wrong",
     "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kSentinelsCutOff{
+const Cause kSentinelsCutOff{
     "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
     "Check the path from the Sentinels to the master's address.", kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kSentinelsUnacquainted{
+const Cause kSentinelsUnacquainted{
     "sentinels_unacquainted",
     "the Sentinels respond, but do not know each other: they have the same myid, or may not publish on the master",
     "Compare SENTINEL MYID on all Sentinels.", kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kSentinelsApart{
+const Cause kSentinelsApart{
     "sentinels_apart",
     "the Sentinels respond, but cannot reach each other: check their announced addresses and sentinel-pass", "",
     kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kSentinelsInTilt{
+const Cause kSentinelsInTilt{
     "tilt", "the Sentinels are in TILT: their clocks jumped, they were frozen, or a name lookup blocks them",
     "TILT ends after 30 s. If it returns, make every host name resolve that the Sentinels know.", kFailoverNotPossible,
     FaultLevel::kDanger};
-constexpr Cause kSentinelsDisagree{"disagreement",
-                                   "the Sentinels disagree on which node is the master",
-                                   "",
-                                   "RedisSentinelsDisagree",
-                                   FaultLevel::kDanger,
-                                   kFailoverNotPossible};
-constexpr Cause kNoEligibleReplica{"no_eligible_replica",
-                                   "no replica is eligible for promotion, or too few Sentinels know one", "",
-                                   kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kUnsyncedReplica{
+const Cause kSentinelsDisagree{"disagreement",
+                               "the Sentinels disagree on which node is the master",
+                               "",
+                               "RedisSentinelsDisagree",
+                               FaultLevel::kDanger,
+                               kFailoverNotPossible};
+const Cause kNoEligibleReplica{"no_eligible_replica",
+                               "no replica is eligible for promotion, or too few Sentinels know one", "",
+                               kFailoverNotPossible, FaultLevel::kDanger};
+const Cause kUnsyncedReplica{
     "unsynced_replica",
     "the replica that would be promoted has not completed its synchronization, so it may lack some or all data", "",
     kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kFailoverPaused{
+const Cause kFailoverPaused{
     "pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",
     "Read in the Sentinels' logs why the attempt failed.", "RedisFailoverAborted", FaultLevel::kDefect};
-constexpr Cause kCommandsRenamed{
+const Cause kCommandsRenamed{
     "commands_renamed",
     "the promotion fails, and the replica has renamed SLAVEOF, CONFIG or CLIENT: the Sentinels may lack the new name",
     "Run SENTINEL SET NAME rename-command COMMAND NEW_NAME on each Sentinel.", kFailoverNotPossible,
     FaultLevel::kDanger};
-constexpr Cause kNotPromoted{
+const Cause kNotPromoted{
     "not_promoted",
     "the last promotion timed out although the replica was healthy, so the Sentinels' user may lack a right", "",
     kFailoverNotPossible, FaultLevel::kDanger};
-constexpr Cause kFailoverOverdue{
+const Cause kFailoverOverdue{
     "overdue",
     "the failover is overdue, so the Sentinels may lack the right to query each other or to promote a replica", "",
     kFailoverNotPossible, FaultLevel::kDanger};
@@ -307,183 +302,136 @@ const std::vector<const Cause*> kFailoverObstacles = {&kNoSentinel,        &kNoQ
                                                       &kCommandsRenamed,   &kNotPromoted,     &kFailoverOverdue,
                                                       &kNotMonitored};
 
-constexpr Cause kRejectsManyClients{
+const Cause kRejectsManyClients{
     "many_clients_rejected", "it rejects a third or more of all requests for a wrong password or a missing right",
     "Run ACL LOG there, which names the users and their addresses.", "RedisClientsRefused", FaultLevel::kDanger};
-constexpr Cause kRejectsSomeClients{"some_clients_rejected",
-                                    "it keeps rejecting a few requests for a wrong password or a missing right",
-                                    "Run ACL LOG there, which names the users and their addresses.",
-                                    "RedisClientsRefused",
-                                    FaultLevel::kDefect,
-                                    kNeedsAttention};
-constexpr Cause kRejectsManyWrites{"many_writes_rejected",
-                                   "it rejects a third or more of all writes with OOM or NOREPLICAS",
-                                   "Run INFO errorstats there.", kWritesRefused, FaultLevel::kDanger};
-constexpr Cause kRejectsSomeWrites{
-    "some_writes_rejected",       "it keeps rejecting a few writes with OOM or NOREPLICAS",
-    "Run INFO errorstats there.", kWritesRefused,
-    FaultLevel::kDefect,          kNeedsAttention};
-constexpr Cause kSomeWritesToReplica{"some_writes_to_replica",
-                                     "it is a replica, and a few writes keep failing there",
-                                     "Point those clients at the master.",
-                                     "RedisReadOnlyErrors",
-                                     FaultLevel::kDefect,
-                                     kNeedsAttention};
-constexpr Cause kCanaryOftenFails{"canary_often_fails",
-                                  "the canary's writes have failed for more than one of the last three minutes", "",
-                                  "RedisCanaryFailing", FaultLevel::kDanger};
-constexpr Cause kRefusedConnections{"refused_connections", "it has repeatedly refused connections in the last minutes",
-                                    "", "RedisClientsNearLimit", FaultLevel::kDefect};
+const Cause kRejectsSomeClients{"some_clients_rejected",
+                                "it keeps rejecting a few requests for a wrong password or a missing right",
+                                "Run ACL LOG there, which names the users and their addresses.",
+                                "RedisClientsRefused",
+                                FaultLevel::kDefect,
+                                kNeedsAttention};
+const Cause kRejectsManyWrites{"many_writes_rejected",
+                               "it rejects a third or more of all writes with OOM or NOREPLICAS",
+                               "Run INFO errorstats there.", kWritesRefused, FaultLevel::kDanger};
+const Cause kRejectsSomeWrites{"some_writes_rejected",       "it keeps rejecting a few writes with OOM or NOREPLICAS",
+                               "Run INFO errorstats there.", kWritesRefused,
+                               FaultLevel::kDefect,          kNeedsAttention};
+const Cause kSomeWritesToReplica{"some_writes_to_replica",
+                                 "it is a replica, and a few writes keep failing there",
+                                 "Point those clients at the master.",
+                                 "RedisReadOnlyErrors",
+                                 FaultLevel::kDefect,
+                                 kNeedsAttention};
+const Cause kCanaryOftenFails{"canary_often_fails",
+                              "the canary's writes have failed for more than one of the last three minutes", "",
+                              "RedisCanaryFailing", FaultLevel::kDanger};
+const Cause kRefusedConnections{"refused_connections", "it has repeatedly refused connections in the last minutes", "",
+                                "RedisClientsNearLimit", FaultLevel::kDefect};
 
-constexpr Cause kReplicationLoop{
+const Cause kReplicationLoop{
     "replication_loop", "its chain of masters is a loop, so no write reaches it",
     "Compare its keys with the master's, and follow the runbook. A new master replaces its data.",
     "RedisReplicationLoop", FaultLevel::kDanger};
-constexpr Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
-                                "RedisPersistenceOff", FaultLevel::kDanger};
-constexpr Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
-                               "Read its log, and run BGREWRITEAOF.", "RedisRdbFailing", FaultLevel::kDefect};
-constexpr Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
-                             "RedisReplicationLag", FaultLevel::kDefect};
-constexpr Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory",
-                                 "Raise maxmemory if its host has the memory, and find out what has grown.",
-                                 "RedisMemoryNearLimit", FaultLevel::kDefect};
-constexpr Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
-                                  "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit",
-                                  FaultLevel::kDefect};
-constexpr Cause kBacklogBelowObjective{"backlog_below_objective",
-                                       "its backlog covers less than objectives.replication_backlog",
-                                       "Raise repl-backlog-size.", "RedisBacklogTooSmall", FaultLevel::kDefect};
-constexpr Cause kShortBacklog{
+const Cause kPersistenceOff{"persistence_off", "it does not save its data as the key persistence requires", "",
+                            "RedisPersistenceOff", FaultLevel::kDanger};
+const Cause kRewriteFailed{"aof_rewrite_failed", "the last rewrite of its append-only file failed",
+                           "Read its log, and run BGREWRITEAOF.", "RedisRdbFailing", FaultLevel::kDefect};
+const Cause kReplicaLags{"replica_lags", "it is further behind than objectives.replication_lag allows", "",
+                         "RedisReplicationLag", FaultLevel::kDefect};
+const Cause kMemoryNearLimit{"memory_near_limit", "it is close to maxmemory",
+                             "Raise maxmemory if its host has the memory, and find out what has grown.",
+                             "RedisMemoryNearLimit", FaultLevel::kDefect};
+const Cause kClientsNearLimit{"clients_near_limit", "it is close to maxclients",
+                              "Check CLIENT LIST for their source, or raise maxclients.", "RedisClientsNearLimit",
+                              FaultLevel::kDefect};
+const Cause kBacklogBelowObjective{"backlog_below_objective",
+                                   "its backlog covers less than objectives.replication_backlog",
+                                   "Raise repl-backlog-size.", "RedisBacklogTooSmall", FaultLevel::kDefect};
+const Cause kShortBacklog{
     "short_backlog",
     "a replica that is disconnected for a minute would need a full copy, which a larger repl-backlog-size avoids", "",
     "RedisBacklogTooSmall", FaultLevel::kNote};
 
-constexpr Cause kFewerReplicas{"fewer_replicas", "it has fewer replicas than expected.replicas", "", kReplicaMissing,
-                               FaultLevel::kDefect};
-constexpr Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but no Sentinel lists it", "",
-                                 kReplicaListWrong, FaultLevel::kDefect};
-constexpr Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
-                                "RedisSentinelMissing", FaultLevel::kDefect};
-constexpr Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report on the master",
-                                 "Check on its host whether it runs, and start it if it does not.",
-                                 "RedisSentinelMissing", FaultLevel::kDefect};
-constexpr Cause kGhostSentinel{
+const Cause kFewerReplicas{"fewer_replicas", "it has fewer replicas than expected.replicas", "", kReplicaMissing,
+                           FaultLevel::kDefect};
+const Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but no Sentinel lists it", "",
+                             kReplicaListWrong, FaultLevel::kDefect};
+const Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
+                            "RedisSentinelMissing", FaultLevel::kDefect};
+const Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report on the master",
+                             "Check on its host whether it runs, and start it if it does not.", "RedisSentinelMissing",
+                             FaultLevel::kDefect};
+const Cause kGhostSentinel{
     "ghost_sentinel", "this Sentinel is gone, but still counts towards the majority",
     "Check that it is gone for good, and not only cut off. The runbook then says how to remove its entry.",
     "RedisGhostSentinel", FaultLevel::kDefect};
-constexpr Cause kSentinelInTilt{"sentinel_in_tilt", "this Sentinel is in TILT, and takes no part in failovers", "",
-                                "RedisSentinelTilt", FaultLevel::kDefect};
-constexpr Cause kNoEvents{"no_events", "the exporter receives no events from this Sentinel", "", "RedisEventsUnheard",
-                          FaultLevel::kDefect};
-constexpr Cause kAlsoAnnounced{"also_announced", "some Sentinels send clients to it instead of the master", "",
-                               "RedisSentinelsDisagree", FaultLevel::kDanger};
-constexpr Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have different settings or epochs for it",
-                                 "Compare SENTINEL MASTER on all Sentinels.", "RedisConfigMismatch",
-                                 FaultLevel::kDefect};
+const Cause kSentinelInTilt{"sentinel_in_tilt", "this Sentinel is in TILT, and takes no part in failovers", "",
+                            "RedisSentinelTilt", FaultLevel::kDefect};
+const Cause kNoEvents{"no_events", "the exporter receives no events from this Sentinel", "", "RedisEventsUnheard",
+                      FaultLevel::kDefect};
+const Cause kAlsoAnnounced{"also_announced", "some Sentinels send clients to it instead of the master", "",
+                           "RedisSentinelsDisagree", FaultLevel::kDanger};
+const Cause kSentinelsDiffer{"sentinels_differ", "the Sentinels have different settings or epochs for it",
+                             "Compare SENTINEL MASTER on all Sentinels.", "RedisConfigMismatch", FaultLevel::kDefect};
 
-constexpr Cause kPromotionRenamed{
+const Cause kPromotionRenamed{
     "promotion_renamed",
     "it has renamed SLAVEOF, CONFIG or CLIENT, and the Sentinels have not been seen to promote such a node",
     "Remove rename-command. Or add sentinel rename-command, and prove it with sentinelctl drill.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};
-constexpr Cause kSentinelsLackRight{"sentinels_lack_right",
-                                    "the Sentinels' user lacks a right there that a failover needs",
-                                    "Run sentinelctl whatif for the master, which names the command.",
-                                    kFailoverNotPossible,
-                                    FaultLevel::kDefect,
-                                    kNeedsAttention};
-constexpr Cause kSentinelWouldAbort{
+const Cause kSentinelsLackRight{"sentinels_lack_right",
+                                "the Sentinels' user lacks a right there that a failover needs",
+                                "Run sentinelctl whatif for the master, which names the command.",
+                                kFailoverNotPossible,
+                                FaultLevel::kDefect,
+                                kNeedsAttention};
+const Cause kSentinelWouldAbort{
     "sentinel_would_abort",
     "this Sentinel may abort a failover: its failover-timeout is below 2 s, or it simulates a failure",
     "Run sentinelctl whatif for the master, which names the remedy.",
     kFailoverNotPossible,
     FaultLevel::kDefect,
     kNeedsAttention};
-constexpr Cause kSuccessorLacksUser{"successor_lacks_user",
-                                    "it may be promoted, but its ACL users or commands differ from the master's",
-                                    "Make them equal, or list them in accept_differences.",
+const Cause kSuccessorLacksUser{"successor_lacks_user",
+                                "it may be promoted, but its ACL users or commands differ from the master's",
+                                "Make them equal, or list them in accept_differences.",
+                                kFailoverNotPossible,
+                                FaultLevel::kDefect,
+                                kNeedsAttention};
+const Cause kSuccessorLacksReplicas{"successor_lacks_replicas",
+                                    "after its promotion, it would have fewer replicas than its min-replicas-to-write",
+                                    "Add a replica, or lower that setting.",
                                     kFailoverNotPossible,
                                     FaultLevel::kDefect,
                                     kNeedsAttention};
-constexpr Cause kSuccessorLacksReplicas{
-    "successor_lacks_replicas",
-    "after its promotion, it would have fewer replicas than its min-replicas-to-write",
-    "Add a replica, or lower that setting.",
-    kFailoverNotPossible,
-    FaultLevel::kDefect,
-    kNeedsAttention};
-constexpr Cause kWrongMasterPassword{"wrong_masterauth",
-                                     "the master does not accept its masterauth, so it cannot reconnect",
-                                     "Set masterauth to the current password.",
-                                     kFailoverNotPossible,
-                                     FaultLevel::kDefect,
-                                     kNeedsAttention};
-constexpr Cause kSuccessorDiffers{"successor_differs",
-                                  "it may be promoted, but differs from the master in a way that would fail clients",
-                                  "See the differences on the status page.",
-                                  kFailoverNotPossible,
-                                  FaultLevel::kDefect,
-                                  kNeedsAttention};
-constexpr Cause kDownAfterTooLong{"down_after_too_long", "its down-after-milliseconds is too long for objectives.rto",
-                                  "Lower that setting, or raise or remove the objective.", "RedisDownAfterTooLong",
-                                  FaultLevel::kDefect};
+const Cause kWrongMasterPassword{"wrong_masterauth",
+                                 "the master does not accept its masterauth, so it cannot reconnect",
+                                 "Set masterauth to the current password.",
+                                 kFailoverNotPossible,
+                                 FaultLevel::kDefect,
+                                 kNeedsAttention};
+const Cause kSuccessorDiffers{"successor_differs",
+                              "it may be promoted, but differs from the master in a way that would fail clients",
+                              "See the differences on the status page.",
+                              kFailoverNotPossible,
+                              FaultLevel::kDefect,
+                              kNeedsAttention};
+const Cause kDownAfterTooLong{"down_after_too_long", "its down-after-milliseconds is too long for objectives.rto",
+                              "Lower that setting, or raise or remove the objective.", "RedisDownAfterTooLong",
+                              FaultLevel::kDefect};
 
-namespace {
-
-using Variants = std::map<const Cause*, Cause>;
-
-Variants::value_type VariantOf(const Cause& cause, FaultLevel level, std::string_view alert) {
-  return {&cause, {cause.name, cause.is, cause.do_now, cause.runbook, level, alert}};
-}
-
-const Cause& VariantIn(const Variants& variants, const Cause& cause) {
-  const auto found = variants.find(&cause);
-  return found == variants.end() ? cause : found->second;
-}
-
-}  // namespace
-
-const Cause& WhileUp(const Cause& cause) {
-  static const Variants kVariants = {VariantOf(kAofUnwritable, FaultLevel::kDanger, "RedisAofWriteFailing"),
-                                     VariantOf(kNotMonitored, FaultLevel::kDanger, kFailoverNotPossible),
-                                     VariantOf(kOutOfMemory, FaultLevel::kDefect, "RedisMemoryNearLimit"),
-                                     VariantOf(kSnapshotFailed, FaultLevel::kDefect, "RedisRdbFailing"),
-                                     VariantOf(kTooManyClients, FaultLevel::kDefect, "RedisClientsNearLimit"),
-                                     VariantOf(kUnknownMaster, FaultLevel::kDefect, kReplicaMissing),
-                                     VariantOf(kBusy, FaultLevel::kDefect, kReplicaMissing),
-                                     VariantOf(kExporterRejected, FaultLevel::kDefect, kReplicaMissing),
-                                     VariantOf(kExpiredCertificate, FaultLevel::kDefect, kNeedsAttention),
-                                     VariantOf(kNotAccepting, FaultLevel::kDefect, kNeedsAttention),
-                                     VariantOf(kApplicationRejected, FaultLevel::kDefect, kNeedsAttention),
-                                     VariantOf(kApplicationFails, FaultLevel::kDefect, kNeedsAttention),
-                                     VariantOf(kNewClientUnchecked, FaultLevel::kDefect, kNeedsAttention)};
-  return VariantIn(kVariants, cause);
-}
-
-const Cause& AtRoute(const Cause& cause) {
-  static const Variants kVariants = {VariantOf(kTooManyClients, FaultLevel::kOutage, kWriteRouteDown),
-                                     VariantOf(kExpiredCertificate, FaultLevel::kOutage, kWriteRouteDown),
-                                     VariantOf(kApplicationRejected, FaultLevel::kOutage, kWriteRouteDown),
-                                     VariantOf(kApplicationFails, FaultLevel::kOutage, kWriteRouteDown)};
-  return VariantIn(kVariants, cause);
-}
-
-const Cause& WhileUnknown(const Cause& cause) {
-  static const Variants kVariants = {VariantOf(kNotMonitored, FaultLevel::kDanger, kNobodyLooking),
-                                     VariantOf(kProtectedMode, FaultLevel::kDanger, kNobodyLooking),
-                                     VariantOf(kRouteSilent, FaultLevel::kDanger, kNobodyLooking)};
-  return VariantIn(kVariants, cause);
-}
-
-const Cause& AsNote(const Cause& cause) {
-  static const Variants kVariants = {VariantOf(kWritableReplica, FaultLevel::kNote, ""),
-                                     VariantOf(kNoEligibleReplica, FaultLevel::kNote, ""),
-                                     VariantOf(kNoQuorum, FaultLevel::kNote, "")};
-  return VariantIn(kVariants, cause);
-}
+const Cause kAofFails{"aof_fails", "it cannot write its append-only file", "", "RedisAofWriteFailing",
+                      FaultLevel::kDanger};
+const Cause kNoFailover{"no_failover", "no failover is possible", "", kFailoverNotPossible, FaultLevel::kDanger};
+const Cause kRouteFails{"route_fails", "clients cannot write at this address", "", kWriteRouteDown,
+                        FaultLevel::kOutage};
+const Cause kStateUnknown{"state_unknown", "its state is unknown", "", kNobodyLooking, FaultLevel::kDanger};
+const Cause kLesserFault{"lesser_fault", "it has a fault, but serves its clients", "", kNeedsAttention,
+                         FaultLevel::kDefect};
+const Cause kIntended{"intended", "that is intended", "", kNeedsAttention, FaultLevel::kNote};
 
 std::vector<IncidentKind> IncidentKinds() {
   return {

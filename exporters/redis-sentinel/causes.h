@@ -61,12 +61,8 @@ extern const Cause kFewerReplicas, kUnlistedReplica, kFewerSentinels, kSentinelM
 extern const Cause kPromotionRenamed, kSentinelsLackRight, kSentinelWouldAbort, kSuccessorLacksUser,
     kSuccessorLacksReplicas, kWrongMasterPassword, kSuccessorDiffers, kDownAfterTooLong;
 
-// The level and the alert of some causes depend on the situation. These return the variant that applies, or else
-// `cause`.
-const Cause& WhileUp(const Cause& cause);       // Clients are served nevertheless.
-const Cause& WhileUnknown(const Cause& cause);  // It is unknown whether they are.
-const Cause& AtRoute(const Cause& cause);       // They meet it at the address that they use.
-const Cause& AsNote(const Cause& cause);        // It is intended.
+// Other causes are judged as these, depending on the situation. See Found::judged_as.
+extern const Cause kAofFails, kNoFailover, kRouteFails, kStateUnknown, kLesserFault, kIntended;
 
 // Events that do not change the master.
 std::vector<IncidentKind> IncidentKinds();

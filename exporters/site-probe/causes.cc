@@ -1,9 +1,6 @@
 #include "exporters/site-probe/causes.h"
 
-#include <map>
-#include <tuple>
-
-#include "common/guarded.h"
+#include <deque>
 
 const Cause kAddressFails{"address_fails", "this address fails, while another address of the site is up",
                           "Remove this address from DNS, or repair the server behind it.", "SiteAddressDown",
@@ -81,73 +78,69 @@ namespace {
 constexpr char kCheckRecord[] = "Check that the record still exists at your DNS provider.";
 constexpr char kAllowExporter[] = "Allow queries from this host at the resolver, or configure another resolver.";
 
-constexpr Cause kNameGone{"name_gone", "reports that the public name does not exist", kCheckRecord, "SiteUnreachable",
-                          FaultLevel::kOutage};
-constexpr Cause kNameWithoutAddress{"name_without_address", "has no address for the public name", kCheckRecord,
-                                    "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kNameError{"name_error", "responds with an error to queries for the public name",
-                           "Check that the name servers of the zone respond, and that its DNSSEC signatures are valid.",
-                           "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kWrongAddress{
+const Cause kNameGone{"name_gone", "reports that the public name does not exist", kCheckRecord, "SiteUnreachable",
+                      FaultLevel::kOutage};
+const Cause kNameWithoutAddress{"name_without_address", "has no address for the public name", kCheckRecord,
+                                "SiteUnreachable", FaultLevel::kOutage};
+const Cause kNameError{"name_error", "responds with an error to queries for the public name",
+                       "Check that the name servers of the zone respond, and that its DNSSEC signatures are valid.",
+                       "SiteUnreachable", FaultLevel::kOutage};
+const Cause kWrongAddress{
     "name_leads_astray", "sends clients to an address that belongs to no site and does not serve them",
     "If that address is a proxy or CDN, check it and its way to the sites. Otherwise correct the record.",
     "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kNameBlocked{"name_blocked", "blocks the public name", "Allow the name there.", "SiteClientsNotServed",
-                             FaultLevel::kOutage};
-constexpr Cause kResolverTimesOut{"resolver_silent", "does not respond", "", "SiteResolverDown", FaultLevel::kDefect};
-constexpr Cause kResolverNeverResponded{"never_answered",
-                                        "has never responded to this exporter, but may serve its own clients",
-                                        kAllowExporter, "SiteNobodyLooking", FaultLevel::kDanger};
-constexpr Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this exporter", kAllowExporter,
-                                 "SiteNobodyLooking", FaultLevel::kDanger};
-constexpr Cause kResolverDeniesAll{"resolver_denies_all", "has no address for any name",
-                                   "Check that resolver and its upstreams.", "SiteClientsNotServed",
-                                   FaultLevel::kOutage};
-constexpr Cause kDestinationFails{"site_fails", "sends clients to a site that does not serve them", "",
-                                  "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kPrivateRecord{
+const Cause kNameBlocked{"name_blocked", "blocks the public name", "Allow the name there.", "SiteClientsNotServed",
+                         FaultLevel::kOutage};
+const Cause kResolverTimesOut{"resolver_silent", "does not respond", "", "SiteResolverDown", FaultLevel::kDefect};
+const Cause kResolverNeverResponded{"never_answered",
+                                    "has never responded to this exporter, but may serve its own clients",
+                                    kAllowExporter, "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kResolverRefuses{"resolver_refuses", "refuses the queries of this exporter", kAllowExporter,
+                             "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kResolverDeniesAll{"resolver_denies_all", "has no address for any name",
+                               "Check that resolver and its upstreams.", "SiteClientsNotServed", FaultLevel::kOutage};
+const Cause kDestinationFails{"site_fails", "sends clients to a site that does not serve them", "", "SiteUnreachable",
+                              FaultLevel::kOutage};
+const Cause kPrivateRecord{
     "name_leads_astray", "returns a private address from the public record, which belongs to no site",
     "Correct the record, and the DNS updater that wrote it.", "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kPrivateAddress{
+const Cause kPrivateAddress{
     "path_unproven", "sends clients to a private address that belongs to no site and does not serve the exporter",
     "If the public record has that address, correct it. Otherwise run an exporter in that network.",
     "SiteNobodyLooking", FaultLevel::kDanger};
-constexpr Cause kNoClientServed{"no_client_served", "does not serve its clients, nor does any other resolver", "",
-                                "SiteUnreachable", FaultLevel::kOutage};
-constexpr Cause kSomeClientsNotServed{"clients_not_served", "does not serve its clients", "", "SiteClientsNotServed",
-                                      FaultLevel::kDanger};
-constexpr Cause kPathUnproven{"path_unproven", "sends clients to an address that the exporter cannot verify", "",
-                              "SiteNobodyLooking", FaultLevel::kDanger};
+const Cause kNoClientServed{"no_client_served", "does not serve its clients, nor does any other resolver", "",
+                            "SiteUnreachable", FaultLevel::kOutage};
+const Cause kSomeClientsNotServed{"clients_not_served", "does not serve its clients", "", "SiteClientsNotServed",
+                                  FaultLevel::kDanger};
+const Cause kPathUnproven{"path_unproven", "sends clients to an address that the exporter cannot verify", "",
+                          "SiteNobodyLooking", FaultLevel::kDanger};
 
-// Returns a lasting copy of a cause and its text. Their number is bounded by that of the reasons and HTTP statuses.
-const Cause& Interned(const Cause& cause) {
-  using Key = std::tuple<std::string, std::string_view, FaultLevel>;
-  static auto* all = new Guarded<std::map<Key, Cause>>();
-  return *all->With([&](auto& causes) {
-    const auto [entry, is_new] = causes.try_emplace(Key(cause.is, cause.alert, cause.level), cause);
-    if (is_new) entry->second.is = std::get<std::string>(entry->first);
-    return &entry->second;
-  });
-}
+// It has an entry for each reason, in their order.
+const std::deque<Cause> kFailedRequests = [] {
+  std::deque<Cause> causes;
+  for (int index = 0; index <= static_cast<int>(Reason::kLocalError); ++index) {
+    const auto reason = static_cast<Reason>(index);
+    const char* do_now = reason == Reason::kClockWrong ? "Set the clock of the exporter's host." : "";
+    causes.emplace_back(ReasonName(reason), ReasonWords(reason), do_now, "SiteDependencyDown",
+                        reason == Reason::kPassed ? FaultLevel::kNote : FaultLevel::kDefect);
+  }
+  return causes;
+}();
 
 }  // namespace
 
-const Cause& CauseOf(Reason reason, int http_status) {
-  std::string words(ReasonWords(reason));
+Found CauseOf(Reason reason, int http_status) {
+  Found found{&kFailedRequests.at(static_cast<std::size_t>(reason))};
   const bool is_about_status = reason == Reason::kStatus || reason == Reason::kDenied || reason == Reason::kRedirect;
-  if (is_about_status && http_status > 0) words += " (" + std::to_string(http_status) + ")";
-  const char* do_now = reason == Reason::kClockWrong ? "Set the clock of the exporter's host." : "";
-  return Interned({ReasonName(reason), words, do_now, "SiteDependencyDown", FaultLevel::kDefect});
+  if (is_about_status && http_status > 0)
+    found.wording = std::string(found.cause->is) + " (" + std::to_string(http_status) + ")";
+  return found;
 }
 
-const Cause& JudgedAs(const Cause& fault, const Cause& why) {
-  return Interned({why.name, why.is, why.do_now, fault.runbook, fault.level, fault.alert});
-}
-
-const Cause& JudgedForPath(const Cause& why, bool others_serve) {
-  if (!others_serve) return JudgedAs(kNoClientServed, why);
+const Cause& FaultOfPath(const Cause& why, bool others_serve) {
+  if (!others_serve) return kNoClientServed;
   const bool clients_fall_back = &why == &kResolverTimesOut || &why == &kNameError;
-  return JudgedAs(clients_fall_back ? kResolverTimesOut : kSomeClientsNotServed, why);
+  return clients_fall_back ? kResolverTimesOut : kSomeClientsNotServed;
 }
 
 const Cause* CauseOfPath(const PathLook& look, Result result, bool has_responded) {

@@ -5,11 +5,9 @@
 // The causes that the status page, ha_cause_info and the alerts report.
 
 // Why a request failed. It has the level of a check that does not page.
-const Cause& CauseOf(Reason reason, int http_status = 0);
-// The harm of a failed request depends on where it fails. Returns `why` with the level and the alert of `fault`.
-const Cause& JudgedAs(const Cause& fault, const Cause& why);
-// Likewise for the result of CauseOfPath() for a path that is down.
-const Cause& JudgedForPath(const Cause& why, bool others_serve);
+Found CauseOf(Reason reason, int http_status = 0);
+// The fault as which a result of CauseOfPath() counts, for a path that is down.
+const Cause& FaultOfPath(const Cause& why, bool others_serve);
 
 // Why the clients of a resolver are not served, or not known to be. `result` is what the look's request proves, and
 // `has_responded` is whether the resolver has ever given a conclusive response. Null if the request passed.

@@ -44,10 +44,10 @@ TEST(Seen, ExpiresAfterItsLifetime) {
   EXPECT_EQ(lag.Last(), nullptr);
 }
 
-constexpr Cause kFull{"disk_full", "the disk is full", "Free space there.", "DiskFull", FaultLevel::kDefect};
-constexpr Cause kOdd{"odd", "it behaves oddly", "", "", FaultLevel::kDefect, "NeedsAttention"};
-constexpr Cause kUntuned{"untuned", "its cache is small", "Enlarge it.", "Tuning", FaultLevel::kNote};
-constexpr Cause kLocked{"locked", "clients wait", "End the session.", "Blocked", FaultLevel::kOutage};
+const Cause kFull{"disk_full", "the disk is full", "Free space there.", "DiskFull", FaultLevel::kDefect};
+const Cause kOdd{"odd", "it behaves oddly", "", "", FaultLevel::kDefect, "NeedsAttention"};
+const Cause kUntuned{"untuned", "its cache is small", "Enlarge it.", "Tuning", FaultLevel::kNote};
+const Cause kLocked{"locked", "clients wait", "End the session.", "Blocked", FaultLevel::kOutage};
 
 TEST(Cause, ACardIsGoodOnlyIfTheServiceIsUpWithoutFindings) {
   for (Tri works : kAll)
@@ -93,6 +93,27 @@ TEST(Cause, TheSeriesCarryLevelAndAlert) {
        {R"(cause_level="note",cause_alert="")", R"(cause_level="defect",cause_alert="NeedsAttention")",
         R"(cause_level="outage",cause_alert="Blocked")"})
     EXPECT_NE(page.find(labels), std::string::npos) << page;
+}
+
+TEST(Cause, TheFaultThatItIsJudgedAsGivesLevelAndAlert) {
+  const Found found{
+      .cause = &kFull, .who = "pg1", .judged_as = &kLocked, .wording = "its WAL disk is full", .detail = "0 B free"};
+  const ReportCard card = CardOf("Cluster a", true, "", {found}, "NoLeader");
+  EXPECT_EQ(card.grade, Grade::kDown);
+  EXPECT_EQ(card.rows.at(0).second, "pg1: its WAL disk is full (0 B free).");
+  Samples samples;
+  ShowCauses("postgres", "a", {found}, samples);
+  const std::string page = RenderPage({&samples}, Format::kText);
+  EXPECT_NE(page.find(R"(cause="disk_full",is="its WAL disk is full",cause_level="outage",cause_alert="Blocked")"),
+            std::string::npos)
+      << page;
+}
+
+TEST(Cause, TheCatalogueHasEachDefinedCause) {
+  EXPECT_NE(ListCauses().find(R"({"name":"odd","is":"it behaves oddly","do_now":"","runbook":"","level":"defect",)"
+                              R"("alert":"NeedsAttention"})"),
+            std::string::npos)
+      << ListCauses();
 }
 
 }  // namespace cause_test

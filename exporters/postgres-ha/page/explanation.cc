@@ -38,7 +38,7 @@ std::string DetailText(const Diagnosis& found, const Now& now) {
 
 }  // namespace
 
-std::vector<Explanation> Explain(const std::vector<Diagnosis>& causes, const Now& now) {
+std::vector<Found> Explain(const std::vector<Diagnosis>& causes, const Now& now) {
   struct SameCause {
     const Diagnosis* first;
     std::string detail;
@@ -53,16 +53,18 @@ std::vector<Explanation> Explain(const std::vector<Diagnosis>& causes, const Now
     if (same == groups.end()) same = groups.insert(groups.end(), {&found, detail, {}});
     if (!found.who.empty()) same->names.push_back(found.who);
   }
-  std::vector<Explanation> merged;
-  for (auto& group : groups) merged.push_back({group.first->Judged(), Joined(group.names), group.detail});
+  std::vector<Found> merged;
+  for (auto& group : groups)
+    merged.push_back({.cause = group.first->cause,
+                      .who = Joined(group.names),
+                      .judged_as = group.first->judged_as,
+                      .detail = group.detail});
   return merged;
 }
 
-std::string InWords(const std::vector<Explanation>& causes) {
+std::string InWords(const std::vector<Found>& causes) {
   std::vector<std::string> parts;
-  for (auto& c : causes)
-    parts.push_back((c.who.empty() ? "" : c.who + ": ") + std::string(c.cause.is) +
-                    (c.detail.empty() ? "" : " (" + c.detail + ")"));
+  for (auto& c : causes) parts.push_back((c.who.empty() ? "" : c.who + ": ") + c.WithDetail());
   return Join(parts, "; ");
 }
 

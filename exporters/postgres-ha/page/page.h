@@ -19,16 +19,9 @@ std::vector<Story> EventsOf(const ClusterSnapshot& cluster);
 // The machines on which no member responds at all.
 std::vector<std::string> FailedMachinesOf(const ClusterSnapshot& cluster);
 
-// A diagnosis in words, for the status page and the log.
-struct Explanation {
-  Cause cause;  // With the level that it has now.
-  std::string who;
-  std::string detail;
-};
-
 // Merges the entries that have the same cause and detail: "pg1 and pg2".
-std::vector<Explanation> Explain(const std::vector<Diagnosis>& causes, const Now& now);
+std::vector<Found> Explain(const std::vector<Diagnosis>& causes, const Now& now);
 // "pg1: its disk is full; pg2: does not respond in time"
-std::string InWords(const std::vector<Explanation>& causes);
+std::string InWords(const std::vector<Found>& causes);
 // "up to 5 s of writes would be lost"
 std::string InWords(const ExpectedLoss& loss, const Now& now);

@@ -110,31 +110,16 @@ ReportTable ComponentTable(const ClusterSnapshot& cluster) {
 
 std::string TitleOf(const ClusterSnapshot& cluster) { return "PostgreSQL cluster " + cluster.options.name; }
 
-ReportCard CardWithCauses(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes, Tri up,
-                          std::string lead, std::string_view runbook) {
-  // The card shows each cause with its detail.
-  std::vector<Explanation> detailed = causes;
-  std::vector<Found> found;
-  for (auto& each : detailed) {
-    if (!each.detail.empty()) {
-      each.detail = std::string(each.cause.is) + " (" + each.detail + ")";
-      each.cause.is = each.detail;
-    }
-    found.push_back({&each.cause, each.who});
-  }
-  return CardOf(TitleOf(cluster), up, std::move(lead), found, runbook);
-}
-
-ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes) {
+ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Found>& causes) {
   if (cluster.FollowsLeaderElsewhere()) {
-    ReportCard card = CardWithCauses(cluster, causes, true,
-                                     "That leader is not in the configuration, so nothing is known about writes.",
-                                     "PostgresStandbyMissing");
+    ReportCard card =
+        CardOf(TitleOf(cluster), true, "That leader is not in the configuration, so nothing is known about writes.",
+               causes, "PostgresStandbyMissing");
     card.title = TitleOf(cluster) + " follows a leader elsewhere";
     return card;
   }
   ReportCard card =
-      CardWithCauses(cluster, causes, Tri(), "The exporter would not notice a failure.", "PostgresNobodyLooking");
+      CardOf(TitleOf(cluster), Tri(), "The exporter would not notice a failure.", causes, "PostgresNobodyLooking");
   if (causes.empty()) card.rows.emplace_back("Why", "No member has responded yet.");
   for (auto& m : cluster.members)
     if (m.reported_leader.IsYes())
@@ -143,7 +128,7 @@ ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Explana
   return card;
 }
 
-ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes) {
+ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Found>& causes) {
   const std::string& holder = cluster.state.holder;
   std::string lead = holder.empty()
                          ? "Writes are accepted through the write port, by a server that is not reachable at any "
@@ -151,20 +136,20 @@ ReportCard UpCard(const ClusterSnapshot& cluster, const std::vector<Explanation>
                          : holder + " is the leader and accepts writes.";
   // The configuration check prints only this sentence of a cluster that is up.
   for (auto& c : causes)
-    if (c.cause.name == cause::kForeign.name) lead += " Not part of this cluster: " + c.who + ".";
-  ReportCard card = CardWithCauses(cluster, causes, true, lead, "PostgresStandbyMissing");
-  if (!causes.empty() && causes.at(0).cause.name == cause::kWritePortFails.name)
+    if (c.cause->name == cause::kForeign.name) lead += " Not part of this cluster: " + c.who + ".";
+  ReportCard card = CardOf(TitleOf(cluster), true, lead, causes, "PostgresStandbyMissing");
+  if (!causes.empty() && causes.at(0).cause->name == cause::kWritePortFails.name)
     card.title = TitleOf(cluster) + " is up, but clients do not reach the leader";
   else if (std::ranges::any_of(cluster.clients.blockages, &Blockage::IsOutage))
     card.title = TitleOf(cluster) + " is up, but clients wait or fail";
   return card;
 }
 
-ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes) {
+ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Found>& causes) {
   const std::string lead =
       "No member has accepted writes " + ForSince(cluster.state.down_unix_seconds, cluster.now) + ".";
-  ReportCard card = CardWithCauses(cluster, causes, false, lead, "PostgresNoLeader");
-  if (std::ranges::any_of(causes, [](auto& found) { return found.cause.name == cause::kManualOnly.name; }))
+  ReportCard card = CardOf(TitleOf(cluster), false, lead, causes, "PostgresNoLeader");
+  if (std::ranges::any_of(causes, [](auto& found) { return found.cause->name == cause::kManualOnly.name; }))
     card.runbook = cause::kManualOnly.alert;
   auto reads = cluster.routes.services.find(RouteKind::kReadOnly);
   if (reads != cluster.routes.services.end() && reads->second.Summary(cluster.now).up == true)
@@ -172,18 +157,18 @@ ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Explanatio
   return card;
 }
 
-ReportCard SplitBrainCard(const ClusterSnapshot& cluster, const std::vector<Explanation>& causes) {
+ReportCard SplitBrainCard(const ClusterSnapshot& cluster, const std::vector<Found>& causes) {
   std::vector<std::string> writers;
   for (auto& m : cluster.members)
     if (m.TakesWrites() && m.IsDistinct()) writers.push_back(m.label);
   const std::string lead = Joined(writers) + " accept writes. The writes to one of them will be lost.";
-  ReportCard card = CardWithCauses(cluster, causes, false, lead, "PostgresSplitBrain");
+  ReportCard card = CardOf(TitleOf(cluster), false, lead, causes, "PostgresSplitBrain");
   card.title = TitleOf(cluster) + " has two leaders";
   return card;
 }
 
 ReportCard NowCard(const ClusterSnapshot& cluster) {
-  const std::vector<Explanation> causes = Explain(CausesOf(cluster), cluster.now);
+  const std::vector<Found> causes = Explain(CausesOf(cluster), cluster.now);
   const Headline& state = cluster.state;
   ReportCard card = state.up == false   ? DownCard(cluster, causes)
                     : state.split_brain ? SplitBrainCard(cluster, causes)

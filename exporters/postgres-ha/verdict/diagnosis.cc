@@ -188,7 +188,8 @@ Causes OfOutage(const ClusterSnapshot& cluster) {
 Causes OfStandbyCluster(const ClusterSnapshot& cluster) {
   Causes causes = OfServers(cluster);
   for (auto& found : causes)
-    if (found.Judged().alert == cause::kFewMembers.alert) found.judged_as = &cause::kFewMembersOfStandbyCluster;
+    if (found.ToFound().fault().alert == cause::kFewMembers.alert)
+      found.judged_as = &cause::kFewMembersOfStandbyCluster;
   return causes;
 }
 

@@ -129,11 +129,6 @@ ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& lea
   return cluster;
 }
 
-Cause Diagnosis::Judged() const {
-  const Cause& fault = judged_as != nullptr ? *judged_as : *cause;
-  return {cause->name, cause->is, cause->do_now, cause->runbook, fault.level, fault.alert};
-}
-
 bool SiteSnapshot::SharesClusterWith(const std::string& site) const {
   return std::find(cluster_sites.begin(), cluster_sites.end(), site) != cluster_sites.end();
 }

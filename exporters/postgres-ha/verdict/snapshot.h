@@ -93,10 +93,9 @@ struct Diagnosis {
   std::string who = {};  // As in Found.
   // A string is an error message. It may quote a server, so it never becomes a label.
   std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool> detail = {};
-  // The fault whose level and alert apply instead. A stopped server is a missing standby, or the reason for an outage.
-  const Cause* judged_as = nullptr;
+  const Cause* judged_as = nullptr;  // As in Found.
 
-  Cause Judged() const;
+  Found ToFound() const { return {cause, who, judged_as}; }  // Only the page can put the detail into words.
 };
 
 struct FailoverPhase {

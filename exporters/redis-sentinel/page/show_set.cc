@@ -68,12 +68,9 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
 }
 
 void ShowCausesOfMaster(const SetSnapshot& set, Samples& out) {
-  for (const Found& found : CausesWithObstacles(set)) {
-    const std::string text = TextOf(set.nodes, found);
-    Cause cause = *found.cause;
-    cause.is = text;
-    ShowCauses("redis", set.nodes.master_name, {{&cause, found.who}}, out);
-  }
+  std::vector<Found> causes = CausesWithObstacles(set);
+  for (Found& found : causes) found.wording = TextOf(set.nodes, found);
+  ShowCauses("redis", set.nodes.master_name, causes, out);
 }
 
 }  // namespace

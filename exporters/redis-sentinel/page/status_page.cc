@@ -198,8 +198,8 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
                   holder + " is the master and accepts writes.",
                   {},
                   ""};
-  auto is_note = [](const Found& found) { return found.cause->level == FaultLevel::kNote; };
-  std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.cause->level; });
+  auto is_note = [](const Found& found) { return found.fault().level == FaultLevel::kNote; };
+  std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.fault().level; });
   for (auto& found : causes) {
     card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(set, found) + ".");
     if (!is_note(found) && !found.cause->do_now.empty())

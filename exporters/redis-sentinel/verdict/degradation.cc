@@ -52,8 +52,7 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   if (name == set.nodes.announced) causes = FaultsOfMaster(set, node);
   causes.push_back(is_replica ? CauseOfRejections(node.rejected_writes, kWritesToReplica, kSomeWritesToReplica, now)
                               : CauseOfRejections(node.rejected_writes, kRejectsManyWrites, kRejectsSomeWrites, now));
-  if (is_replica && info.replica_read_only == false)
-    causes.push_back(IsNeverPromoted(info) ? &AsNote(kWritableReplica) : &kWritableReplica);
+  if (is_replica && info.replica_read_only == false) causes.push_back(&kWritableReplica);
   if (IsInLoop(set.nodes, name)) causes.push_back(&kReplicationLoop);
   if (LacksPersistence(info, set.options.persistence)) causes.push_back(&kPersistenceOff);
   if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);
@@ -139,8 +138,10 @@ std::vector<Found> DegradationsOf(const SetSnapshot& set) {
   std::vector<Found> faults;
   for (auto& name : MemberNodes(set))
     if (const Info* info = set.nodes.Answer(name))
-      for (const Cause* cause : FaultsOfNode(set, name, *info))
-        if (cause != nullptr) faults.push_back({cause, name});
+      for (const Cause* cause : FaultsOfNode(set, name, *info)) {
+        const bool is_intended = cause == &kWritableReplica && IsNeverPromoted(*info);
+        if (cause != nullptr) faults.push_back({cause, name, is_intended ? &kIntended : nullptr});
+      }
   if (set.canary_failed_for > std::chrono::minutes(1)) faults.push_back({&kCanaryOftenFails, set.nodes.announced});
   AddMissingServers(set, faults);
   AddFaultsOfSentinels(set, faults);

@@ -117,6 +117,31 @@ bool IsOnlyServer(const SetSnapshot& set) {
          set.options.expected_replicas == 0 && master->lineage.partners.empty();
 }
 
+// The fault as which a cause counts while clients are served nevertheless. Null if it keeps its own level.
+const Cause* FaultWhileUp(const Cause* cause) {
+  constexpr std::pair<const Cause*, const Cause*> kFaults[] = {{&kAofUnwritable, &kAofFails},
+                                                               {&kNotMonitored, &kNoFailover},
+                                                               {&kOutOfMemory, &kMemoryNearLimit},
+                                                               {&kSnapshotFailed, &kRewriteFailed},
+                                                               {&kTooManyClients, &kClientsNearLimit},
+                                                               {&kUnknownMaster, &kFewerReplicas},
+                                                               {&kBusy, &kFewerReplicas},
+                                                               {&kExporterRejected, &kFewerReplicas},
+                                                               {&kExpiredCertificate, &kLesserFault},
+                                                               {&kNotAccepting, &kLesserFault},
+                                                               {&kApplicationRejected, &kLesserFault},
+                                                               {&kApplicationFails, &kLesserFault},
+                                                               {&kNewClientUnchecked, &kLesserFault}};
+  for (auto [why, fault] : kFaults)
+    if (why == cause) return fault;
+  return nullptr;
+}
+
+// Likewise while it is unknown whether they are.
+const Cause* FaultWhileUnknown(const Cause* cause) {
+  return cause == &kNotMonitored || cause == &kProtectedMode || cause == &kRouteSilent ? &kStateUnknown : nullptr;
+}
+
 }  // namespace
 
 const Cause* WhyDown(const WatchedNodes& nodes) {
@@ -250,23 +275,23 @@ std::optional<std::string> RememberedMaster(const SetSnapshot& set) {
 std::vector<Found> CausesOf(const SetSnapshot& set) {
   std::vector<Found> causes;
   const Tri up(set.headline.up);
-  auto add = [&](const Cause* cause, const std::string& node) {
+  auto add = [&](const Cause* cause, const std::string& node, const Cause* judged_as = nullptr) {
     if (cause == nullptr) return;
     const bool is_blind = cause == &kNewClientUnchecked && node == set.nodes.announced;
-    if (up.IsYes() && !is_blind) cause = &WhileUp(*cause);
-    if (up.IsUnknown()) cause = &WhileUnknown(*cause);
+    if (judged_as == nullptr && up.IsYes() && !is_blind) judged_as = FaultWhileUp(cause);
+    if (judged_as == nullptr && up.IsUnknown()) judged_as = FaultWhileUnknown(cause);
     if (cause == &kNotRunning && IsOnlyServer(set)) cause = &kOnlyServerNotRunning;
     auto is_same = [&](const Found& found) { return found.cause == cause && found.who == node; };
-    if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node});
+    if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node, judged_as});
   };
   const auto unannounced = up.IsNo() ? UnannouncedMaster(set.nodes) : std::nullopt;
   if (unannounced) add(&kUnannouncedMaster, *unannounced);
   if (up.IsNo() && IsEmptied(set.nodes, set.nodes.announced)) add(&kEmptied, set.nodes.announced);
   if (up.IsNo()) add(WhyDown(set.nodes), set.nodes.announced);
   if (up.IsNo())
-    for (auto& [cause, server] : set.blocking_clients) add(cause, server);
+    for (auto& found : set.blocking_clients) add(found.cause, found.who);
   if (up.IsNo() && causes.empty())
-    for (auto& [cause, server] : set.last_failure) add(cause, server);
+    for (auto& found : set.last_failure) add(found.cause, found.who);
   if (!up.IsNo() && set.removed) add(&kNotMonitored, set.nodes.announced);
   if (up.IsUnknown() && !set.removed) add(WhyUnknown(set), set.nodes.announced);
   if ((up.IsNo() || set.headline.split_brain) && !unannounced)
@@ -285,10 +310,11 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     for (auto& name : set.stale_entries) add(&kStaleEntry, name);
   if (const auto twice = ListedTwice(set.views)) add(&kListedTwice, *twice);
   if (up.IsYes())
-    for (auto& [cause, server] : DegradationsOf(set)) add(cause, server);
+    for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as);
   if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
     const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;
-    add(is_alone ? &AsNote(*obstacle) : obstacle, "");
+    const bool is_intended = is_alone && (obstacle == &kNoEligibleReplica || obstacle == &kNoQuorum);
+    add(obstacle, "", is_intended ? &kIntended : nullptr);
   }
   return causes;
 }
@@ -297,6 +323,6 @@ std::vector<Found> CausesOfRoute(const SetSnapshot& set) {
   if (set.route == nullptr || set.route->cause() == nullptr) return {};
   const Tri up(set.route->service().Summary(set.nodes.now).up);
   if (up.IsYes()) return {};
-  const Cause& cause = *set.route->cause();
-  return {{up.IsNo() ? &AtRoute(cause) : &WhileUnknown(cause), set.route->address()}};
+  const Cause* cause = set.route->cause();
+  return {{cause, set.route->address(), up.IsNo() ? &kRouteFails : FaultWhileUnknown(cause)}};
 }

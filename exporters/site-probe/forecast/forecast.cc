@@ -236,10 +236,10 @@ class SiteChecklist {
 
   void CheckNameServersFollow() {
     constexpr char kName[] = "name_servers_follow";
-    for (auto& [cause, server] : snapshot_.name_server_faults)
-      if (cause != &kNameServerFails)  // Resolvers avoid a server that does not respond.
-        return list_.Unknown(kName, "Name server " + server + " " + std::string(cause->is) + ".",
-                             std::string(cause->do_now));
+    for (auto& fault : snapshot_.name_server_faults)
+      if (fault.cause != &kNameServerFails)  // Resolvers avoid a server that does not respond.
+        return list_.Unknown(kName, "Name server " + fault.who + " " + std::string(fault.is()) + ".",
+                             std::string(fault.cause->do_now));
     if (!snapshot_.lagging_name_servers.empty())
       list_.Unknown(kName,
                     "A change of the record did not reach " + Joined(snapshot_.lagging_name_servers) + " in time.",
@@ -307,7 +307,7 @@ class SiteChecklist {
     else if (site.up.IsUnknown() || !check.up.IsYes())
       list_.Unknown("standby_serves", "It is unknown whether site " + site.name + " serves users.", kSeeStatusPage);
     else if (!site.causes.empty())
-      list_.Unknown("standby_serves", name + " is degraded: " + std::string(site.causes.at(0).cause->is) + ".",
+      list_.Unknown("standby_serves", name + " is degraded: " + std::string(site.causes.at(0).is()) + ".",
                     kSeeStatusPage);
     else
       list_.Met("standby_serves", name + " serves " + snapshot_.record + ".", check.polled);

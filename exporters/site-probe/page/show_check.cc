@@ -69,7 +69,7 @@ void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& o
   for (auto& [reason, count] : check.failures) out.Add(kCheckFailures, {site, name, reason}, count);
   kCheck.Add(out, {site, name}, check);
   if (check.certificate) kCertificate.Add(out, {site, name}, *check.certificate);
-  for (auto& [cause, address] : check.causes) out.Add(kCheckCause, {site, name, cause->name, cause->is, address}, 1);
+  for (auto& found : check.causes) out.Add(kCheckCause, {site, name, found.cause->name, found.is(), found.who}, 1);
   if (!check.fresh) return;
   if (name != kPublicCheck) out.Add(kCheckFailureRatio, {site, name}, check.failure_ratio);
   const CheckResult& last = check.last.value();

@@ -194,7 +194,7 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
 void ExportOtherFaults(const std::vector<Found>& faults, Samples& out) {
   constexpr std::size_t kMaxFaults = 20;  // Each check has series of its own.
   for (std::size_t i = 0; i < faults.size(); ++i) {
-    const bool is_for_ticket = faults.at(i).cause->alert == kTargetsSkipped.alert;
+    const bool is_for_ticket = faults.at(i).fault().alert == kTargetsSkipped.alert;
     if (is_for_ticket || i < kMaxFaults)
       ShowCauses(is_for_ticket ? "site" : "site_check", "checks", {faults.at(i)}, out);
   }

@@ -18,7 +18,7 @@ bool MayNeedCaFile(const std::optional<CheckResult>& result) {
 }
 
 void AddCauses(const std::vector<Found>& causes, ReportCard& card) {
-  for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + std::string(found.cause->is) + ".");
+  for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + std::string(found.is()) + ".");
   if (!causes.empty() && !causes.at(0).cause->do_now.empty())
     card.rows.emplace_back("Do now", causes.at(0).cause->do_now);
 }
@@ -49,7 +49,7 @@ std::string WhyDown(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
     why = name + " has responded again. The next polls show whether it has recovered.";
   else if (last)
     why = "The request for " + snapshot.record + " fails at " + name + ": " +
-          std::string(CauseOf(last->reason, last->status).is) + ".";
+          std::string(CauseOf(last->reason, last->status).is()) + ".";
   if (MayNeedCaFile(last)) why += std::string(" ") + kConfigureCaFile;
   if (AllOtherChecksTimeOut(site) && !snapshot.anchors.isolated.IsYes())
     why += " None of its other checks gets a response either, which suggests a power or network failure there.";
@@ -167,7 +167,7 @@ ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
   if (snapshot.several_sites_in_dns) {
     card.rows.emplace_back("Do now", kRemoveAddress);
   } else if (!snapshot.name_server_faults.empty()) {
-    card.runbook = snapshot.name_server_faults.at(0).cause->runbook;
+    card.runbook = snapshot.name_server_faults.at(0).fault().runbook;
   } else if (is_cached) {
     card.rows.emplace_back("Do now", "Flush the cache of each resolver that still points to " + Joined(down) + ".");
   } else if (std::ranges::count(snapshot.resolvers, std::string(kForeignAddress), &ResolverSnapshot::destination) > 0) {
@@ -251,7 +251,7 @@ ReportCard ServiceUpCard(const SitesSnapshot& snapshot) {
   const std::string lead = WhereClientsGo(snapshot);
   for (auto& site : snapshot.sites) {
     if (!site.up.IsYes() || site.causes.empty()) continue;
-    const Cause* worst = site.causes.at(0).cause;
+    const Cause* worst = &site.causes.at(0).fault();
     const std::string title = is_up + (worst == &kSlow ? ", but slow" : ", but not for all clients");
     return CardWithCauses(Grade::kWarn, title, lead, site.causes, worst->runbook);
   }
@@ -287,7 +287,7 @@ ReportCard HeadlineCard(const SitesSnapshot& snapshot) {
   ReportCard card = ServiceCard(snapshot);
   const std::vector<Found>& faults = snapshot.name_server_faults;
   if (faults.empty()) return card;
-  const Cause* first = faults.at(0).cause;
+  const Cause* first = &faults.at(0).fault();
   const char* but = first == &kAllNameServersFail ? ", but its name servers fail" : ", but its name servers disagree";
   if (card.grade == Grade::kGood)
     return CardWithCauses(Grade::kWarn, card.title + but, card.lead, faults, first->runbook);

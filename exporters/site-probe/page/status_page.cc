@@ -45,7 +45,7 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
   if (!check.causes.empty()) {
     std::vector<std::string> addresses;
     for (auto& found : check.causes) addresses.push_back(found.who);
-    return ReportCell{std::string(check.causes.at(0).cause->is), !check.up.IsUnknown(), Joined(addresses)};
+    return ReportCell{std::string(check.causes.at(0).is()), !check.up.IsUnknown(), Joined(addresses)};
   }
   if (!check.last) return ReportCell{"not checked yet"};
   if (!check.fresh) return ReportCell{"no recent result"};
@@ -102,14 +102,14 @@ void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
   if (!faults.empty() && (card.grade == Grade::kGood || card.runbook.empty() || is_outage(faults))) {
     if (card.grade == Grade::kGood) card.title += ", but " + faults.at(0).who + " needs attention";
     card.grade = GradeOf(true, WorstLevel(faults));
-    card.runbook = faults.at(0).cause->runbook;
+    card.runbook = faults.at(0).fault().runbook;
   }
   const bool dns_misleads = is_outage(snapshot.name_server_faults);
   if (dns_misleads || std::ranges::any_of(snapshot.sites, is_outage, &SiteSnapshot::causes)) card.grade = Grade::kDown;
   for (std::size_t i = 0; i < faults.size() && i < kMaxRows; ++i) {
-    const auto& [cause, who] = faults.at(i);
-    card.rows.emplace_back(who, Capitalised(std::string(cause->is)) + ".");
-    if (!cause->do_now.empty()) card.rows.emplace_back("Do now", cause->do_now);
+    const Found& found = faults.at(i);
+    card.rows.emplace_back(found.who, Capitalised(found.WithDetail()) + ".");
+    if (!found.cause->do_now.empty()) card.rows.emplace_back("Do now", found.cause->do_now);
   }
 }
 

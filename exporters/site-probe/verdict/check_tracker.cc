@@ -47,7 +47,7 @@ std::vector<Found> CheckTracker::Causes(Instant now) const {
   if (spoiled_) return {{&kOwnNetworkFails}};
   const CheckResult* last = last_.At(now);
   if (last == nullptr) return {};
-  if (!last->passed()) return {{&CauseOf(last->reason, last->status)}};
+  if (!last->passed()) return {CauseOf(last->reason, last->status)};
   std::vector<Found> causes;
   for (auto& address : last->failing_addresses) causes.push_back({&kOtherAddressFails, address});
   return causes;

@@ -19,25 +19,27 @@ const Cause& FaultOfSite(const SiteSnapshot& site, const SitesSnapshot& snapshot
   return snapshot.FailedOverFrom(site.name) ? kFormerSiteDown : kStandbyNotReady;
 }
 
-const Cause* FaultOfOwnCheck(const CheckSnapshot& check) {
-  if (!check.causes.empty()) {
-    const Cause& why = *check.causes.front().cause;
-    if (check.up.IsUnknown()) return &JudgedAs(check.pages ? kStateUnknown : kCheckIsUnknown, why);
-    return check.up.IsNo() && check.pages ? &JudgedAs(kPagingCheckFails, why) : &why;
-  }
-  return check.fails_often() ? &kCheckFailsOften : nullptr;
+std::optional<Found> FaultOfOwnCheck(const CheckSnapshot& check) {
+  if (check.causes.empty()) return check.fails_often() ? std::optional(Found{&kCheckFailsOften}) : std::nullopt;
+  Found why = check.causes.front();
+  if (check.up.IsUnknown()) why.judged_as = check.pages ? &kStateUnknown : &kCheckIsUnknown;
+  if (check.up.IsNo() && check.pages) why.judged_as = &kPagingCheckFails;
+  return why;
 }
 
-const Cause* FaultOfProviderCheck(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
-  if (snapshot.sites.size() == 1) return nullptr;  // No provider has to act.
+std::optional<Found> FaultOfProviderCheck(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
+  if (snapshot.sites.size() == 1) return std::nullopt;  // No provider has to act.
   const CheckSnapshot& check = site.provider_check();
-  const bool is_overdue =
-      site.name == snapshot.record_site && site.failover_deadline && site.failover_deadline->missed.IsYes();
-  if (!site.up.IsYes()) return is_overdue && !snapshot.SitesWith(true).empty() ? &kFailoverIsOverdue : nullptr;
+  if (!site.up.IsYes()) {
+    const bool is_overdue =
+        site.name == snapshot.record_site && site.failover_deadline && site.failover_deadline->missed.IsYes();
+    if (!is_overdue || snapshot.SitesWith(true).empty()) return std::nullopt;
+    return Found{&kFailoverIsOverdue};
+  }
   if (check.up.IsUnknown()) return FaultOfOwnCheck(check);
-  if (check.up.IsYes()) return nullptr;
+  if (check.up.IsYes()) return std::nullopt;
   const bool is_standby = !snapshot.active_site().empty() && site.name != snapshot.active_site();
-  return is_standby ? &kStandbyNotReady : &kProviderCheckFails;
+  return Found{is_standby ? &kStandbyNotReady : &kProviderCheckFails};
 }
 
 // A tunnel and the check that tests it have one ticket.
@@ -49,18 +51,19 @@ void BlameTunnels(const WireguardOptions& wireguard, SiteSnapshot& site) {
 
 std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot& snapshot) {
   std::vector<Found> faults;
-  const auto add = [&](const Cause* cause, const std::string& who) {
-    if (cause != nullptr) faults.push_back({cause, who});
+  const auto add = [&](const Cause* cause, const std::string& who) { faults.push_back({cause, who}); };
+  const auto add_any = [&](const std::optional<Found>& found, const std::string& who) {
+    if (found) faults.push_back({found->cause, who, found->judged_as, found->wording});
   };
   const auto add_check = [&](const CheckSnapshot& check, const std::string& who) {
-    if (!IsBuiltInCheck(check.name)) add(FaultOfOwnCheck(check), who);
+    if (!IsBuiltInCheck(check.name)) add_any(FaultOfOwnCheck(check), who);
     const auto is_down = [](auto& dependency) { return !dependency.second; };
     if (check.up.IsYes() && std::ranges::any_of(check.last->dependencies, is_down)) add(&kDependencyFails, who);
     const std::optional<double> warning = check.certificate_warning_unix_seconds;
     if (warning && *warning < snapshot.now.unix_seconds) add(&kCertificateOverdue, who);
   };
   for (auto& site : snapshot.sites) {
-    add(FaultOfProviderCheck(site, snapshot), site.name);
+    add_any(FaultOfProviderCheck(site, snapshot), site.name);
     if (site.up.IsNo()) continue;  // That explains its checks.
     for (auto& check : site.checks) add_check(check, site.name + "/" + check.name);
   }
@@ -73,7 +76,7 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
   for (auto& [anchor, up] : snapshot.anchors.up)
     if (!up) add(&kAnchorFails, anchor);
   if (!options.target_files.first_errors.empty()) add(&kTargetsSkipped, "target_files");
-  std::ranges::stable_sort(faults, std::greater(), [](const Found& found) { return found.cause->level; });
+  std::ranges::stable_sort(faults, std::greater(), [](const Found& found) { return found.fault().level; });
   return faults;
 }
 
@@ -83,11 +86,10 @@ void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot) {
   for (auto& site : snapshot.sites) {
     BlameTunnels(options.wireguard, site);
     if (site.up.IsYes()) continue;
-    for (Found& found : site.causes) found.cause = &JudgedAs(FaultOfSite(site, snapshot), *found.cause);
+    for (Found& found : site.causes) found.judged_as = &FaultOfSite(site, snapshot);
   }
   const bool any_serves = std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
   for (auto& path : snapshot.paths)
-    if (path.cause != nullptr)
-      path.cause = path.up.IsNo() ? &JudgedForPath(*path.cause, any_serves) : &JudgedAs(kStateUnknown, *path.cause);
+    if (path.cause != nullptr) path.judged_as = path.up.IsNo() ? &FaultOfPath(*path.cause, any_serves) : &kStateUnknown;
   snapshot.other_faults = OtherFaults(options, snapshot);
 }

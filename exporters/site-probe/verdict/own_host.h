@@ -93,7 +93,7 @@ class Reachability {
   bool HasResponded(const std::string& resolver) const { return responsive_resolvers_.contains(resolver); }
   bool HasLedToSite(const std::string& resolver) const { return site_resolvers_.contains(resolver); }
   // Why a site is down or unknown. Null if its last request passed or is missing.
-  const Cause* Explain(const SiteSnapshot& site, bool served_by_proxy) const;
+  std::optional<Found> Explain(const SiteSnapshot& site, bool served_by_proxy) const;
 
   int saved_revision() const { return saved_revision_; }
   JsonObject Save() const;

@@ -95,20 +95,20 @@ Result Reachability::ClassifyAt(const std::string& site, PollOutcome outcome, Co
   return site == observer_site_ || maybe_proxy_only ? Result::kVoid : result;
 }
 
-const Cause* Reachability::Explain(const SiteSnapshot& site, bool served_by_proxy) const {
+std::optional<Found> Reachability::Explain(const SiteSnapshot& site, bool served_by_proxy) const {
   const std::optional<CheckResult>& last = site.public_check().last;
-  if (!last) return site.public_check().causes.empty() ? nullptr : &kOwnNetworkFails;
-  if (last->passed()) return nullptr;
+  if (!last) return site.public_check().causes.empty() ? std::nullopt : std::optional(Found{&kOwnNetworkFails});
+  if (last->passed()) return std::nullopt;
   const bool reached = reached_sites_.contains(site.name);
-  if (site.name == observer_site_ && !reached) return &kNeverSeenFromInside;
+  if (site.name == observer_site_ && !reached) return Found{&kNeverSeenFromInside};
   if (site.up.IsUnknown()) {
     const PollOutcome outcome = OutcomeAt(*std::min_element(site.addresses.begin(), site.addresses.end()), *last);
     const bool discounted = outcome != last->outcome();
-    if (!reached && IsConnectionFailure(outcome) && served_by_proxy) return &kBehindProxy;
-    if (discounted && outcome == PollOutcome::kLocalError) return &kNoIpv6;
-    if (discounted && last->reason == Reason::kRedirect) return &kOnlyRedirects;
+    if (!reached && IsConnectionFailure(outcome) && served_by_proxy) return Found{&kBehindProxy};
+    if (discounted && outcome == PollOutcome::kLocalError) return Found{&kNoIpv6};
+    if (discounted && last->reason == Reason::kRedirect) return Found{&kOnlyRedirects};
   }
-  return &CauseOf(last->reason, last->status);
+  return CauseOf(last->reason, last->status);
 }
 
 JsonObject Reachability::Save() const {

@@ -23,8 +23,9 @@ void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool ne
   check.CountAttempt(look, attempt);
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
-  if (!look.result.passed()) address_failures_[look.address] = &CauseOf(look.result.reason, look.result.status);
-  if (attempt.result == Result::kFail) last_failure_ = &CauseOf(look.result.reason, look.result.status);
+  if (!look.result.passed())
+    address_failures_.insert_or_assign(look.address, CauseOf(look.result.reason, look.result.status));
+  if (attempt.result == Result::kFail) last_failure_ = CauseOf(look.result.reason, look.result.status);
   std::optional<Attempt> site_attempt;
   for (const Attempt& counted : streaks_[look.address].Filter(attempt, look.result.responded())) {
     site_attempt = addresses_.Observe(look.address, counted, look.result);
@@ -61,12 +62,13 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
   for (auto& address : addresses_.Broken()) {
     const auto own = address_failures_.find(address);
     site.causes.push_back({&kAddressFails, address});
-    const Cause& why = own != address_failures_.end() ? *own->second : CauseOf(Reason::kDnsForeign);
-    site.causes.push_back({&JudgedAs(kAddressFails, why), address});
+    const Found why = own != address_failures_.end() ? own->second : CauseOf(Reason::kDnsForeign);
+    site.causes.push_back({why.cause, address, &kAddressFails, why.wording});
   }
   if (site.public_check().fails_often()) {
     site.causes.push_back({&kSomeRequestsFail, name()});
-    if (last_failure_ != nullptr) site.causes.push_back({&JudgedAs(kSomeRequestsFail, *last_failure_), name()});
+    if (last_failure_)
+      site.causes.push_back({last_failure_->cause, name(), &kSomeRequestsFail, last_failure_->wording});
   }
   const std::optional<CheckResult>& last = site.public_check().last;
   if (last && last->passed() && last->took() > timeout_) site.causes.push_back({&kSlow, name()});

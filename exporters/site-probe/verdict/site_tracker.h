@@ -136,10 +136,10 @@ class SiteTracker {
   Duration dns_reaction_time_{};
   CheckList checks_;
   AddressTracker addresses_;
-  FailureWindow failure_window_;                          // Of the site as a whole.
-  std::map<std::string, FailureStreak> streaks_;          // By address.
-  std::map<std::string, const Cause*> address_failures_;  // Of the last attempt that did not pass, by address.
-  const Cause* last_failure_ = nullptr;                   // At any address.
+  FailureWindow failure_window_;                   // Of the site as a whole.
+  std::map<std::string, FailureStreak> streaks_;   // By address.
+  std::map<std::string, Found> address_failures_;  // Of the last attempt that did not pass, by address.
+  std::optional<Found> last_failure_;              // At any address.
   std::optional<double> declared_unix_seconds_;
 };
 

@@ -17,6 +17,6 @@ std::vector<std::string> SitesSnapshot::SitesWith(Tri up) const {
 std::vector<Found> SitesSnapshot::PathCauses(Tri up) const {
   std::vector<Found> causes;
   for (auto& path : paths)
-    if (path.up == up && path.cause != nullptr) causes.push_back({path.cause, path.resolver});
+    if (path.up == up && path.cause != nullptr) causes.push_back({path.cause, path.resolver, path.judged_as});
   return causes;
 }

@@ -76,7 +76,8 @@ struct PathSnapshot {
   std::string resolver;
   Service service;
   Tri up;
-  const Cause* cause = nullptr;  // The cause of the last request that did not pass.
+  const Cause* cause = nullptr;      // The cause of the last request that did not pass.
+  const Cause* judged_as = nullptr;  // As in Found.
 };
 
 // The timeline of the last change of the record, in Unix seconds. A phase that was not observed is absent.

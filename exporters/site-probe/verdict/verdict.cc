@@ -178,7 +178,8 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
     SiteSnapshot& site = snapshot.sites.emplace_back(sites_.Find(options.name)->Snapshot(options, now));
     site.failover_deadline = provider_.DeadlineOf(site.name, now);
     if (site.up.IsYes()) continue;
-    if (const Cause* cause = reachability_.Explain(site, ServedByProxy())) site.causes = {{cause, site.name}};
+    if (const auto why = reachability_.Explain(site, ServedByProxy()))
+      site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
   }
   for (auto& check : standalone_checks_) snapshot.standalone_checks.push_back(check.Snapshot(now.at));
   for (auto& resolver : routing_.resolvers()) snapshot.resolvers.push_back(resolver.Snapshot(now.at));

@@ -64,7 +64,7 @@ struct Cluster {
   std::set<std::string_view> Alerts() const {
     std::set<std::string_view> alerts;
     for (auto& found : CausesOf(Snapshot()))
-      if (found.Judged().level != FaultLevel::kNote) alerts.insert(found.Judged().alert);
+      if (found.ToFound().fault().level != FaultLevel::kNote) alerts.insert(found.ToFound().fault().alert);
     return alerts;
   }
   ClusterSnapshot Snapshot() const { return set->Snapshot(NowAt(at)); }

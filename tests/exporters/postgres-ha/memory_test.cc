@@ -79,7 +79,7 @@ ClusterSnapshot Settle(const Fault& fault, bool has_empty_server, std::mt19937* 
 
 auto VerdictOf(const ClusterSnapshot& cluster) {
   std::set<std::string_view> alerts;
-  for (auto& found : CausesOf(cluster)) alerts.insert(found.Judged().alert);
+  for (auto& found : CausesOf(cluster)) alerts.insert(found.ToFound().fault().alert);
   const Headline& state = cluster.state;
   return std::tuple(state.up, state.split_brain ? "several" : state.holder, alerts);
 }

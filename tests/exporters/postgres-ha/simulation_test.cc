@@ -517,7 +517,7 @@ std::string Contradiction(const DataSet& set, const Now& now) {
   if (up == true)
     if (auto* cause = has(of_outage)) return with("it works", cause);
   for (auto& found : causes)
-    if (up == true && page.now.grade == Grade::kGood && found.Judged().level != FaultLevel::kNote)
+    if (up == true && page.now.grade == Grade::kGood && found.ToFound().fault().level != FaultLevel::kNote)
       return with("it works", found.cause);
   if (up == false && causes.empty()) return "an outage without a cause";
   if (RowOf(page.now, "Do now").find("switchover") != std::string::npos) return "a switchover is advised on a guess";

@@ -42,7 +42,8 @@ struct Cluster {
   std::vector<std::string> Causes() const {
     std::vector<std::string> causes;
     for (auto& found : CausesOf(set.Snapshot(NowAt(at))))
-      causes.push_back(found.who + " " + std::string(found.cause->name) + " " + std::string(found.Judged().alert));
+      causes.push_back(found.who + " " + std::string(found.cause->name) + " " +
+                       std::string(found.ToFound().fault().alert));
     return causes;
   }
   Report Page() const { return Describe(set, NowAt(at)); }

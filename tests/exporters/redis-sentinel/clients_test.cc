@@ -68,8 +68,8 @@ class Clients : public testing::Test, protected Replay {
     const SetSnapshot set = deployment.sets().at("mymaster").Snapshot(NowAt(second + 0.9));
     std::string text;
     for (auto& causes : {CausesWithObstacles(set), CausesOfRoute(set)})
-      for (auto& [cause, who] : causes)
-        text += (text.empty() ? "" : ",") + (who.empty() ? "" : who + " ") + std::string(cause->name);
+      for (auto& found : causes)
+        text += (text.empty() ? "" : ",") + (found.who.empty() ? "" : found.who + " ") + std::string(found.cause->name);
     return text;
   }
   Report Status() const { return DescribeDeployment(deployment, NowAt(second + 0.9)).at(0); }

@@ -69,7 +69,7 @@ SitesSnapshot Settled(const History& history, const SitesOptions& options, unsig
 std::set<std::string> AlertsOf(const SitesSnapshot& snapshot) {
   std::set<std::string> alerts;
   const auto add = [&](const std::vector<Found>& causes) {
-    for (auto& found : causes) alerts.emplace(found.cause->alert);
+    for (auto& found : causes) alerts.emplace(found.fault().alert);
   };
   for (auto& site : snapshot.sites) add(site.causes);
   add(snapshot.PathCauses(false));
@@ -101,9 +101,9 @@ TEST(SiteLevels, ANameServerThatLacksTheNameIsRed) {
 }
 
 TEST(SiteLevels, ACauseHasTheHttpStatus) {
-  const Cause& cause = *Settled({{{"home/public", Reason::kStatus}}}, TwoSites()).sites.at(0).causes.at(0).cause;
-  EXPECT_EQ(cause.alert, "SiteDown");
-  EXPECT_THAT(std::string(cause.is), testing::HasSubstr("502"));
+  const Found cause = Settled({{{"home/public", Reason::kStatus}}}, TwoSites()).sites.at(0).causes.at(0);
+  EXPECT_EQ(cause.fault().alert, "SiteDown");
+  EXPECT_THAT(std::string(cause.is()), testing::HasSubstr("502"));
 }
 
 TEST(SiteLevels, ATunnelAndItsCheckHaveOneTicket) {

@@ -48,9 +48,9 @@ class NameServers : public testing::Test {
   // Whether all clients are served, and the faults: "0 ns2 name_server_fails".
   std::string State() const {
     std::string state = Up(sites_, at_, "all");
-    for (auto& [cause, server] : sites_.Snapshot(NowAt(at_)).name_server_faults) {
-      state += " " + server + " " + std::string(cause->name);
-      const std::string labels = "who=\"" + server + "\",cause=\"" + std::string(cause->name) + "\"";
+    for (auto& fault : sites_.Snapshot(NowAt(at_)).name_server_faults) {
+      state += " " + fault.who + " " + std::string(fault.cause->name);
+      const std::string labels = "who=\"" + fault.who + "\",cause=\"" + std::string(fault.cause->name) + "\"";
       EXPECT_NE(PageOf(sites_, at_).find(labels), std::string::npos);
     }
     return state;
