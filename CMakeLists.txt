@@ -134,6 +134,7 @@ set_source_files_properties(
   common/http/server.cc
   common/metric_page.cc
   common/verdict/cause.cc
+  common/verdict/downtime.cc
   common/verdict/failed_machines.cc
   common/verdict/service.cc
   common/verdict/service_changes.cc

@@ -675,7 +675,28 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      # An alert that begins to wait again and again may never fire, so it does not count.
+      - record: backup:active_alerts
+        expr: >-
+          group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
+            label_replace(
+              label_replace(
+                (
+                  ALERTS{component="backup",alertname!="BackupNeedsAttention"}
+                  unless ignoring (alertstate) (
+                    changes(ALERTS_FOR_STATE{component="backup",alertname!="BackupNeedsAttention"}[8m]) > 0
+                  )
+                )
+                or ALERTS{component="backup",alertname!="BackupNeedsAttention",alertstate="firing"},
+                "scope", "$1", "backup", "(.+)"
+              ),
+              "cause_alert", "$1", "alertname", "(.+)"
+            )
+          )
+
+      # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
+      # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
+      # is no fault yet, nor is a blind exporter beside one that sees the service.
       - alert: BackupNeedsAttention
         expr: >-
           label_replace(
@@ -717,6 +738,37 @@ groups:
                 ALERTS{component="backup",alertstate="firing",severity="critical"},
                 "scope", "$1", "backup", "(.+)"
               )
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{service=~"backup",cause_level!="note",cause_alert!~"BackupNeedsAttention",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
+                unless on (namespace, env, environment, team, scope, cause_alert) backup:active_alerts
+                unless on (namespace, env, environment, team, cause_alert) backup:active_alerts{scope=""}
+                unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  and on (namespace, env, environment, team, scope) (
+                    ha_service_up{service=~"backup",exported_service=""}
+                    unless on (namespace, env, environment, team, job, instance, scope)
+                      ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service=~"backup",exported_service=""} < ha_rto_objective_seconds{exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                backup:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                unless on (namespace, env, environment, team, scope)
+                  label_replace(
+                    ALERTS{alertname="BackupNeedsAttention",alertstate="firing"},
+                    "scope", "$1", "backup", "(.+)"
+                  )
+              )
+              unless on (namespace, env, environment, team) (
+                backup:active_alerts{alertstate="firing",severity="critical",scope=""}
+                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+              )
             ),
             "backup", "$1", "scope", "(.+)"
           )
@@ -734,7 +786,7 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -811,6 +863,24 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_look_interval_seconds{exported_service=~"backup"} and time() - timestamp(ha_look_interval_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_open_outage_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_open_outage_seconds{exported_service=~"backup"} and time() - timestamp(ha_open_outage_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_rto_objective_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_rto_objective_seconds{exported_service=~"backup"} and time() - timestamp(ha_rto_objective_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -125,6 +125,109 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # pihole:recent_failure_seconds = 75.
+      - record: pihole:failing_again
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_since_last_failure_seconds{service=~"dns|dns_route",exported_service=""}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90
+            ) < 75
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"dns|dns_route",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            unless ha_since_last_failure_seconds{exported_service=""}
+          )
+
+      - alert: PiholesOftenDown
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            min by (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"dns|dns_route",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+              and on (namespace, env, environment, team, job, instance, service, scope)
+                ha_cause_level_info{cause_alert="PiholesOftenDown",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) (
+              (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90)
+              or ALERTS{alertname="PiholesOftenDown",component="dns",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="PiholesDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PiholesOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            DNS{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}: down for {{ $value | humanizePercentage }} of
+            the last ten minutes{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert='PiholesOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholesOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"dns|dns_route",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90)
+                or ALERTS{alertname="ServiceFailsOften",component="dns",alertstate="firing"}
+              )
+            ),
+            "pihole", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PiholesDown|PiholesOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pihole) (
+            ALERTS{alertname=~"PiholeDown|PiholeUpstreamDead",alertstate="firing"}
+            unless on (namespace, env, environment, team, pihole) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
+            (is)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeUpstreamDead
         expr: >-
@@ -1077,7 +1180,28 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      # An alert that begins to wait again and again may never fire, so it does not count.
+      - record: pihole:active_alerts
+        expr: >-
+          group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
+            label_replace(
+              label_replace(
+                (
+                  ALERTS{component="dns",alertname!="PiholeNeedsAttention"}
+                  unless ignoring (alertstate) (
+                    changes(ALERTS_FOR_STATE{component="dns",alertname!="PiholeNeedsAttention"}[8m]) > 0
+                  )
+                )
+                or ALERTS{component="dns",alertname!="PiholeNeedsAttention",alertstate="firing"},
+                "scope", "$1", "pihole", "(.+)"
+              ),
+              "cause_alert", "$1", "alertname", "(.+)"
+            )
+          )
+
+      # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
+      # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
+      # is no fault yet, nor is a blind exporter beside one that sees the service.
       - alert: PiholeNeedsAttention
         expr: >-
           label_replace(
@@ -1120,6 +1244,38 @@ groups:
                   ALERTS{component="dns",alertstate="firing",severity="critical"},
                   "scope", "$1", "pihole", "(.+)"
                 )
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{service=~"dns|dns_route",cause_level!="note",cause_alert!~"PiholeNeedsAttention|PiholeBlockingOff|PiholeConfigDrift",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
+                unless on (namespace, env, environment, team, scope, cause_alert) pihole:active_alerts
+                unless on (namespace, env, environment, team, cause_alert) pihole:active_alerts{scope=""}
+                unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{service=~"dns|dns_route",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  and on (namespace, env, environment, team, scope) (
+                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                    unless on (namespace, env, environment, team, job, instance, scope)
+                      ha_cause_level_info{service=~"dns|dns_route",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service=~"dns|dns_route",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                pihole:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                unless on (namespace, env, environment, team, scope)
+                  label_replace(
+                    ALERTS{alertname="PiholeNeedsAttention",alertstate="firing"},
+                    "scope", "$1", "pihole", "(.+)"
+                  )
+              )
+              unless on (namespace, env, environment, team) (
+                pihole:active_alerts{alertstate="firing",severity="critical",scope=""}
+                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+              )
             ),
             "pihole", "$1", "scope", "(.+)"
           )
@@ -1137,7 +1293,7 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -1203,6 +1359,15 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_cause_level_info{exported_service=~"dns|dns_route"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_downtime_ratio
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_downtime_ratio{exported_service=~"dns|dns_route"} and time() - timestamp(ha_downtime_ratio) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1280,6 +1445,16 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_service_up{exported_service=~"dns|dns_route"} and time() - timestamp(ha_service_up) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_since_last_failure_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_since_last_failure_seconds{exported_service=~"dns|dns_route"}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

@@ -970,6 +970,109 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # postgres:recent_failure_seconds = 75.
+      - record: postgres:failing_again
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_since_last_failure_seconds{service=~"postgres.*",exported_service=""}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90
+            ) < 75
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            unless ha_since_last_failure_seconds{exported_service=""}
+          )
+
+      - alert: PostgresOftenDown
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="PostgresOftenDown",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90)
+                or ALERTS{alertname="PostgresOftenDown",component="postgres",alertstate="firing"}
+              )
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
+            (is)
+            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='PostgresOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90)
+                or ALERTS{alertname="ServiceFailsOften",component="postgres",alertstate="firing"}
+              )
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
+            (is)
+            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
       # postgres:blocked_clients_seconds = 60.
       - alert: PostgresClientsBlocked
@@ -3268,24 +3371,60 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      # An alert that begins to wait again and again may never fire, so it does not count.
+      - record: postgres:active_alerts
+        expr: >-
+          group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
+            label_replace(
+              label_replace(
+                (
+                  ALERTS{component="postgres",alertname!="PostgresNeedsAttention"}
+                  unless ignoring (alertstate) (
+                    changes(ALERTS_FOR_STATE{component="postgres",alertname!="PostgresNeedsAttention"}[8m]) > 0
+                  )
+                )
+                or ALERTS{component="postgres",alertname!="PostgresNeedsAttention",alertstate="firing"},
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "cause_alert", "$1", "alertname", "(.+)"
+            )
+          )
+
+      # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
+      # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
+      # is no fault yet, nor is a blind exporter beside one that sees the service.
       - alert: PostgresNeedsAttention
         expr: >-
           label_replace(
             (
-              group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{cause_alert="PostgresNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
-              )
-              or (
+              (
                 group by (namespace, env, environment, team, scope) (
-                  last_over_time(ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}[8m])
-                  unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",exported_service=""}
+                  and time() - timestamp(ha_cause_level_info) < 90
+                )
+                or (
+                  group by (namespace, env, environment, team, scope) (
+                    last_over_time(ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}[8m])
+                    unless on (namespace, env, environment, team, scope, cause_alert) (
+                      group by (namespace, env, environment, team, scope, cause_alert) (
+                        ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+                        and time() - timestamp(ha_cause_level_info) < 90
+                      )
+                      or label_replace(
+                        label_replace(
+                          ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
+                          "scope", "$1", "pg_cluster", "(.+)"
+                        ),
+                        "cause_alert", "$1", "alertname", "(.+)"
+                      )
+                    )
+                  )
+                  and on (namespace, env, environment, team, scope) (
                     group by (namespace, env, environment, team, scope, cause_alert) (
                       ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
                       and time() - timestamp(ha_cause_level_info) < 90
                     )
-                    or label_replace(
+                    unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
                         ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
                         "scope", "$1", "pg_cluster", "(.+)"
@@ -3293,35 +3432,53 @@ groups:
                       "cause_alert", "$1", "alertname", "(.+)"
                     )
                   )
-                )
-                and on (namespace, env, environment, team, scope) (
-                  group by (namespace, env, environment, team, scope, cause_alert) (
-                    ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
-                  )
-                  unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
-                    label_replace(
-                      ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
-                      "scope", "$1", "pg_cluster", "(.+)"
-                    ),
-                    "cause_alert", "$1", "alertname", "(.+)"
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{component="postgres",alertstate="firing",severity="critical"},
+                    "scope", "$1", "pg_cluster", "(.+)"
                   )
                 )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                label_replace(
+                  ALERTS{component="postgres",alertstate="firing",alertname=~"PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby"},
+                  "scope", "$1", "pg_cluster", "(.+)"
+                )
+                unless on (namespace, env, environment, team, scope)
+                  ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"}
+                unless on (namespace, env, environment, team, scope)
+                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|.+_unverified",exported_service=""}
+              )
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{service=~"postgres.*",cause_level!="note",cause_alert!~"PostgresNeedsAttention",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
+                unless on (namespace, env, environment, team, scope, cause_alert) postgres:active_alerts
+                unless on (namespace, env, environment, team, cause_alert) postgres:active_alerts{scope=""}
+                unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  and on (namespace, env, environment, team, scope) (
+                    ha_service_up{service=~"postgres.*",exported_service=""}
+                    unless on (namespace, env, environment, team, job, instance, scope)
+                      ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                postgres:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
                 unless on (namespace, env, environment, team, scope) label_replace(
-                  ALERTS{component="postgres",alertstate="firing",severity="critical"},
+                  ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"},
                   "scope", "$1", "pg_cluster", "(.+)"
                 )
               )
-            )
-            unless on (namespace, env, environment, team, scope) (
-              label_replace(
-                ALERTS{component="postgres",alertstate="firing",alertname=~"PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby"},
-                "scope", "$1", "pg_cluster", "(.+)"
+              unless on (namespace, env, environment, team) (
+                postgres:active_alerts{alertstate="firing",severity="critical",scope=""}
+                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
-              unless on (namespace, env, environment, team, scope)
-                ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"}
-              unless on (namespace, env, environment, team, scope)
-                ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|.+_unverified",exported_service=""}
             ),
             "pg_cluster", "$1", "scope", "(.+)"
           )
@@ -3339,7 +3496,7 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -3419,6 +3576,24 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_cause_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_cause_level_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_cause_level_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_downtime_ratio
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_downtime_ratio{exported_service=~"postgres.*"} and time() - timestamp(ha_downtime_ratio) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -3508,6 +3683,16 @@ groups:
             )
           )
 
+      - record: ha_since_last_failure_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_since_last_failure_seconds{exported_service=~"postgres.*"}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_split_brain
         expr: >-
           max without (exported_service) (
@@ -3547,15 +3732,6 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_active{exported_service=~"postgres.*"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_cause_level_info
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_level_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

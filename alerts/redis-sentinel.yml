@@ -627,6 +627,116 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # redis:recent_failure_seconds = 75.
+      - record: redis:failing_again
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_since_last_failure_seconds{service=~"redis|redis_rw",exported_service=""}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90
+            ) < 75
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            unless ha_since_last_failure_seconds{exported_service=""}
+          )
+
+      - alert: RedisOftenDown
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="RedisOftenDown",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (redis:failing_again and time() - timestamp(redis:failing_again) < 90)
+                or ALERTS{alertname="RedisOftenDown",component="redis",alertstate="firing"}
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name) ALERTS{alertname="RedisOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
+            (is)
+            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='RedisOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (redis:failing_again and time() - timestamp(redis:failing_again) < 90)
+                or ALERTS{alertname="ServiceFailsOften",component="redis",alertstate="firing"}
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
+            (is)
+            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
       - record: redis:last_outage_low_seconds
@@ -3229,24 +3339,62 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      # An alert that begins to wait again and again may never fire, so it does not count.
+      - record: redis:active_alerts
+        expr: >-
+          group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
+            label_replace(
+              label_replace(
+                (
+                  ALERTS{component="redis",alertname!="RedisNeedsAttention"}
+                  unless ignoring (alertstate) (
+                    changes(ALERTS_FOR_STATE{component="redis",alertname!="RedisNeedsAttention"}[8m]) > 0
+                  )
+                )
+                or ALERTS{component="redis",alertname!="RedisNeedsAttention",alertstate="firing"},
+                "scope", "$1", "master_name", "(.+)"
+              ),
+              "cause_alert", "$1", "alertname", "(.+)"
+            )
+          )
+
+      # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
+      # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
+      # is no fault yet, nor is a blind exporter beside one that sees the service.
       - alert: RedisNeedsAttention
         expr: >-
           label_replace(
             (
-              group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{cause_alert="RedisNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
-              )
-              or (
+              (
                 group by (namespace, env, environment, team, scope) (
-                  last_over_time(ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}[8m])
-                  unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{cause_alert="RedisNeedsAttention",exported_service=""}
+                  and time() - timestamp(ha_cause_level_info) < 90
+                )
+                or (
+                  group by (namespace, env, environment, team, scope) (
+                    last_over_time(
+                      ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}[8m]
+                    )
+                    unless on (namespace, env, environment, team, scope, cause_alert) (
+                      group by (namespace, env, environment, team, scope, cause_alert) (
+                        ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+                        and time() - timestamp(ha_cause_level_info) < 90
+                      )
+                      or label_replace(
+                        label_replace(
+                          ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
+                          "scope", "$1", "master_name", "(.+)"
+                        ),
+                        "cause_alert", "$1", "alertname", "(.+)"
+                      )
+                    )
+                  )
+                  and on (namespace, env, environment, team, scope) (
                     group by (namespace, env, environment, team, scope, cause_alert) (
                       ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
                       and time() - timestamp(ha_cause_level_info) < 90
                     )
-                    or label_replace(
+                    unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
                         ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
                         "scope", "$1", "master_name", "(.+)"
@@ -3254,35 +3402,53 @@ groups:
                       "cause_alert", "$1", "alertname", "(.+)"
                     )
                   )
-                )
-                and on (namespace, env, environment, team, scope) (
-                  group by (namespace, env, environment, team, scope, cause_alert) (
-                    ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
-                  )
-                  unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
-                    label_replace(
-                      ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
-                      "scope", "$1", "master_name", "(.+)"
-                    ),
-                    "cause_alert", "$1", "alertname", "(.+)"
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{component="redis",alertstate="firing",severity="critical"},
+                    "scope", "$1", "master_name", "(.+)"
                   )
                 )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                label_replace(
+                  ALERTS{component="redis",alertstate="firing",alertname=~"RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible"},
+                  "scope", "$1", "master_name", "(.+)"
+                )
+                unless on (namespace, env, environment, team, scope)
+                  ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
+                unless on (namespace, env, environment, team, scope)
+                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired",exported_service=""}
+              )
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",cause_alert!~"RedisNeedsAttention",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
+                unless on (namespace, env, environment, team, scope, cause_alert) redis:active_alerts
+                unless on (namespace, env, environment, team, cause_alert) redis:active_alerts{scope=""}
+                unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  and on (namespace, env, environment, team, scope) (
+                    ha_service_up{service=~"redis|redis_rw",exported_service=""}
+                    unless on (namespace, env, environment, team, job, instance, scope)
+                      ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                redis:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
                 unless on (namespace, env, environment, team, scope) label_replace(
-                  ALERTS{component="redis",alertstate="firing",severity="critical"},
+                  ALERTS{alertname="RedisNeedsAttention",alertstate="firing"},
                   "scope", "$1", "master_name", "(.+)"
                 )
               )
-            )
-            unless on (namespace, env, environment, team, scope) (
-              label_replace(
-                ALERTS{component="redis",alertstate="firing",alertname=~"RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible"},
-                "scope", "$1", "master_name", "(.+)"
+              unless on (namespace, env, environment, team) (
+                redis:active_alerts{alertstate="firing",severity="critical",scope=""}
+                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
               )
-              unless on (namespace, env, environment, team, scope)
-                ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
-              unless on (namespace, env, environment, team, scope)
-                ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired",exported_service=""}
             ),
             "master_name", "$1", "scope", "(.+)"
           )
@@ -3303,7 +3469,7 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -3362,6 +3528,24 @@ groups:
           max without (exported_service) (
             label_replace(
               ha_cause_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_cause_level_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_cause_level_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_downtime_ratio
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_downtime_ratio{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_downtime_ratio) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -3462,6 +3646,16 @@ groups:
             )
           )
 
+      - record: ha_since_last_failure_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_since_last_failure_seconds{exported_service=~"redis|redis_rw"}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_split_brain
         expr: >-
           max without (exported_service) (
@@ -3486,15 +3680,6 @@ groups:
   - name: redis-sentinel-renamed-labels-normal
     interval: 15s
     rules:
-      - record: ha_cause_level_info
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
       - record: ha_difference_info
         expr: >-
           max without (exported_service) (

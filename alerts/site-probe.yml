@@ -781,6 +781,108 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: site-probe-2
+    interval: 5s
+    rules:
+      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # site:recent_failure_seconds = 75.
+      - record: site:failing_again
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_since_last_failure_seconds{service=~"site|site_path|site_check",exported_service=""}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90
+            ) < 75
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+            and time() - timestamp(ha_downtime_ratio) < 90
+            unless ha_since_last_failure_seconds{exported_service=""}
+          )
+
+      - alert: SiteOftenDown
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            min by (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+              and on (namespace, env, environment, team, job, instance, service, scope)
+                ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) (
+              (site:failing_again and time() - timestamp(site:failing_again) < 90)
+              or ALERTS{alertname="SiteOftenDown",component="site",alertstate="firing"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            The public name: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (site:failing_again and time() - timestamp(site:failing_again) < 90)
+                or ALERTS{alertname="ServiceFailsOften",component="site",alertstate="firing"}
+              )
+            ),
+            "target_site", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
+            humanizePercentage }} of the last ten minutes{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
   - name: site-probe-normal
     interval: 15s
     rules:
@@ -1978,7 +2080,28 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A service that alternates between faults always has one, but each ends before its own alert fires.
+      # An alert that begins to wait again and again may never fire, so it does not count.
+      - record: site:active_alerts
+        expr: >-
+          group by (namespace, env, environment, team, scope, cause_alert, alertstate, severity) (
+            label_replace(
+              label_replace(
+                (
+                  ALERTS{component="site",alertname!="SiteNeedsAttention"}
+                  unless ignoring (alertstate) (
+                    changes(ALERTS_FOR_STATE{component="site",alertname!="SiteNeedsAttention"}[8m]) > 0
+                  )
+                )
+                or ALERTS{component="site",alertname!="SiteNeedsAttention",alertstate="firing"},
+                "scope", "$1", "target_site", "(.+)"
+              ),
+              "cause_alert", "$1", "alertname", "(.+)"
+            )
+          )
+
+      # A service that alternates between faults always has one, but each ends before its own alert fires. Any other fault
+      # counts if neither its own alert is on its way, nor another one of its service fires. An outage within its objective
+      # is no fault yet, nor is a blind exporter beside one that sees the service.
       - alert: SiteNeedsAttention
         expr: >-
           label_replace(
@@ -2020,6 +2143,37 @@ groups:
                 ALERTS{component="site",alertstate="firing",severity="critical"},
                 "scope", "$1", "target_site", "(.+)"
               )
+            )
+            or (
+              group by (namespace, env, environment, team, scope) (
+                ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",cause_alert!~"SiteNeedsAttention",exported_service=""}
+                and time() - timestamp(ha_cause_level_info) < 90
+                unless on (namespace, env, environment, team, scope, cause_alert) site:active_alerts
+                unless on (namespace, env, environment, team, cause_alert) site:active_alerts
+                unless on (namespace, env, environment, team, scope, cause_alert) (
+                  ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  and on (namespace, env, environment, team, scope) (
+                    ha_service_up{service=~"site|site_path|site_check",exported_service=""}
+                    unless on (namespace, env, environment, team, job, instance, scope)
+                      ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, scope) (
+                ha_open_outage_seconds{service=~"site|site_path|site_check",exported_service=""}
+                < ha_rto_objective_seconds{exported_service=""}
+              )
+              unless on (namespace, env, environment, team, scope) (
+                site:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                unless on (namespace, env, environment, team, scope) label_replace(
+                  ALERTS{alertname="SiteNeedsAttention",alertstate="firing"},
+                  "scope", "$1", "target_site", "(.+)"
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                site:active_alerts{alertstate="firing",severity="critical",scope=""}
+                or ALERTS{alertname=~"SiteDown|SitesDown|SiteLost|SiteLinkDown",alertstate="firing"}
+              )
             ),
             "target_site", "$1", "scope", "(.+)"
           )
@@ -2033,11 +2187,11 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
-            (last_over_time(ha_cause_level_info{service=~'site|site_path',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
+            (last_over_time(ha_cause_level_info{service=~'site|site_path|site_check',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -2098,6 +2252,24 @@ groups:
             )
           )
 
+      - record: ha_cause_level_info
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_cause_level_info{exported_service=~"site|site_path"} and time() - timestamp(ha_cause_level_info) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
+      - record: ha_downtime_ratio
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_downtime_ratio{exported_service=~"site|site_path"} and time() - timestamp(ha_downtime_ratio) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
@@ -2136,20 +2308,21 @@ groups:
             )
           )
 
+      - record: ha_since_last_failure_seconds
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_since_last_failure_seconds{exported_service=~"site|site_path"}
+              and time() - timestamp(ha_since_last_failure_seconds) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
   # These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
   # corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.
   - name: site-probe-renamed-labels-normal
     interval: 15s
     rules:
-      - record: ha_cause_level_info
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"site|site_path"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (

@@ -1,6 +1,6 @@
 """The rules of alerts/backup-status.yml."""
-from common import (certificate_expiring, exporter_faults, freshness, labels_renamed, name_conflict, needs_attention,
-                    no_exporter)
+from common import (certificate_expiring, exporter_faults, freshness, labels_renamed, name_conflict, no_exporter)
+from floors import needs_attention
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(

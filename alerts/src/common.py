@@ -28,47 +28,6 @@ def declared(name: str, by: str = "scope") -> str:
     return f'group by ({by}) (fresh(ha_cause_level_info{{cause_alert="{name}"}}))'
 
 
-def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "") -> list[Rule]:
-    """The exporter's one ticket for the faults that no other alert reports.
-
-    label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
-    never_covered: a pattern for the causes that have nothing to do with those alerts."""
-    name = f"{begin}NeedsAttention"
-    faults = f"ha_cause_level_info{{service=~'{file.services}',cause_level!='note'%s}}"
-    of_any_scope = (faults % "").replace("'", '"')
-    window = "8m"  # It is shorter than `for`, so that a single change of the fault is no alternation.
-    current = f"group by (scope, cause_alert) (fresh({of_any_scope}))"
-
-    def firing(matcher: str) -> str:
-        alerts = f'ALERTS{{component="{file.component}",alertstate="firing",{matcher}}}'
-        return f'label_replace({alerts}, "scope", "$1", "{label}", "(.+)")'
-
-    reported = f"""label_replace({firing(f'alertname!="{name}"')}, "cause_alert", "$1", "alertname", "(.+)")"""
-    alternating = define(
-        f"{file.prefix}:alternating_faults",
-        why="A service that alternates between faults always has one, but each ends before its own alert fires.",
-        expr=f"""
-            group by (scope) (last_over_time({of_any_scope}[{window}]) unless on (scope, cause_alert) ({current} or {reported}))
-            and on (scope) ({current} unless on (scope, cause_alert) {reported})
-            unless on (scope) {firing('severity="critical"')}""")
-    condition = f"{declared(name)} or {alternating.name}"
-    if covered_by:
-        condition = f"""({condition}) unless on (scope) (
-            {firing(f'alertname=~"{covered_by}"')}
-            unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
-            unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
-    return [alternating, alert(
-        name, P2, for_="10m",
-        expr=f'label_replace({condition}, "{label}", "$1", "scope", "(.+)")',
-        summary=f"""
-            {{{{ $labels.scope }}}}: needs attention{{{{ range printf
-            "group by (who, is) (last_over_time({faults % ",scope=%q"}[{window}]))" $labels.scope | query | sortByLabel "is"
-            }}}}; {{{{ with .Labels.who }}}}{{{{ . }}}}: {{{{ end }}}}{{{{ .Labels.is }}}}{{{{ end }}}}""",
-        description="""
-            A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.""",
-        dashboard=OVERVIEW, of="scope")]
-
-
 def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dict[str, str]) -> list[Rule]:
     """Gives alerts the label `failed_machine` while their service shares a failed machine with another one. Alertmanager then
     sends one notification for the machine.

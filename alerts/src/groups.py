@@ -8,6 +8,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from floors import TUNED_ALERTS
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from rewrite import Rewriter
 from rule import FOR_ALERTMANAGER, P0, P1, SEVERITIES, Alert, Named, Rule, RuleFile, Threshold, record
@@ -225,8 +226,24 @@ def _corrected_copies(compiler: Compiler, parts: list[tuple[str, list[Compiled]]
         corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.""")
 
 
+def _with_tuned_alerts(rules: Sequence[Rule], settings: Settings) -> list[Rule]:
+    """An exporter judges by the defaults, so its causes must not overrule an alert that the user has left out or changed."""
+    named = {rule.name: rule for rule in rules if isinstance(rule, Named)}
+    changed = {rule.name for rule in rules if isinstance(rule, Threshold) and settings.thresholds.get(rule.name, rule.value) != rule.value}
+
+    def reads_changed(expr: str, seen: frozenset[str] = frozenset()) -> bool:
+        names = names_in(parse(expr)) - seen
+        return bool(names & changed) or any(reads_changed(named[name].expr, seen | names) for name in names & named.keys())
+
+    tuned = [rule.name for rule in rules if isinstance(rule, Alert) and (
+        rule.name in settings.leave_out or settings.for_.get(rule.name, rule.for_) != rule.for_ or changed and reads_changed(rule.expr))]
+    pattern = "".join(f"|{name}" for name in tuned)
+    return [replace(rule, expr=rule.expr.replace(f"|{TUNED_ALERTS}", pattern)) if isinstance(rule, Named) else rule for rule in rules]
+
+
 def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings) -> list[Group]:
     """Raises ValueError if the rules are too deep, or do not fit into groups."""
+    rules = _with_tuned_alerts(rules, settings)
     compiler = Compiler(file, rules, settings)
     compiled = [compiler.compile(rule) for rule in rules
                 if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]

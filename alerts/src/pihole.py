@@ -1,6 +1,7 @@
 """The rules of alerts/pihole.yml."""
 from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, needs_attention, no_exporter, rto_missed)
+                    last_outage, no_exporter, rto_missed)
+from floors import failing_again, fails_often, needs_attention, often_down
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
@@ -77,6 +78,11 @@ RULES: list[Rule] = [
             network is down. dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53,
             or it rejects the exporter.""",
         dashboard=HEALTH),
+
+    *failing_again(FILE),
+    often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": ""},
+               subject='DNS{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}'),
+    fails_often(FILE, "pihole", {"PiholesDown|PiholesOftenDown": "", "PiholeDown|PiholeUpstreamDead": "pihole"}),
 
     alert(
         "PiholeUpstreamDead", P2, for_="2m",
@@ -284,7 +290,7 @@ RULES: list[Rule] = [
 
     exporter_down("Pihole", "pihole", MARKER, "its own site."),
 
-    *needs_attention(FILE, "Pihole", "pihole"),
+    *needs_attention(FILE, "Pihole", "pihole", self_timed="PiholeBlockingOff|PiholeConfigDrift"),
 
     *exporter_faults("Pihole", MARKER),
     *certificate_expiring("pihole", MARKER),

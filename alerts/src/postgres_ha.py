@@ -1,8 +1,9 @@
 """The rules of alerts/postgres-ha.yml."""
 from between_sites import LINK_DOWN, SILENT_LEADERS, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
+                    last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
+from floors import failing_again, fails_often, needs_attention, often_down
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
                   record, threshold)
 
@@ -59,6 +60,7 @@ BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q
 
 SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
 
+OUTAGES = "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked"
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
 CUT_OFF = {"SiteLinkDown": "target_site"}
@@ -329,6 +331,10 @@ RULES: list[Rule] = [
             "read-only transaction". A few seconds of this are normal after a change of leader; this has lasted
             longer. Compare HAProxy's view with `patronictl list`.""",
         dashboard=FAILOVER, of="scope"),
+
+    *failing_again(FILE),
+    often_down(FILE, "PostgresOftenDown", P0, {OUTAGES: "pg_cluster"}, "pg_cluster"),
+    fails_often(FILE, "pg_cluster", {f"{OUTAGES}|PostgresOftenDown|PostgresReadRouteDown": "pg_cluster"}),
 
     alert(
         "PostgresClientsBlocked", P0,

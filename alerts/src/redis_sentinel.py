@@ -3,8 +3,9 @@ from dataclasses import replace
 
 from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link
 from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, name_conflict, needs_attention, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
+                    last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
+from floors import failing_again, fails_often, needs_attention, often_down
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
                   in_words, record, threshold)
 
@@ -19,6 +20,7 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
+OUTAGES = "RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite"
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
@@ -739,6 +741,10 @@ RULES: list[Rule] = [
             It responds to queries, but the exporter may not subscribe, or its events do not arrive. Without the events
             of any Sentinel, failovers are timed by polling alone, and a SENTINEL FAILOVER may be reported as a failure.""",
         dashboard=HEALTH),
+
+    *failing_again(FILE),
+    often_down(FILE, "RedisOftenDown", P0, {OUTAGES: "master_name"}, "master_name"),
+    fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
                      never_covered="some_.+|writable_replica|certificate_expired"),

@@ -1,7 +1,8 @@
 """The rules of alerts/site-probe.yml."""
 from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
-from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    name_conflict, needs_attention, no_exporter, nothing_shared, reported_outage)
+from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed, name_conflict,
+                    no_exporter, nothing_shared, reported_outage)
+from floors import failing_again, fails_often, needs_attention, often_down
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -16,6 +17,7 @@ fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "site_down_objective_seconds"
+OUTAGES = "SiteDown|SitesDown|SiteUnreachable"
 
 # The beginning of a summary. In a configuration with only checks, their site is called "none".
 AT_SITE = '{{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}'
@@ -402,6 +404,10 @@ RULES: list[Rule] = [
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
         dashboard=FAILOVER),
+    *failing_again(FILE, "site_check"),
+    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name"),
+    fails_often(FILE, "target_site", {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": ""},
+                subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}'),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
         expr="""
@@ -609,7 +615,7 @@ RULES: list[Rule] = [
 
     exporter_down("Site", "site-probe", MARKER, "its own location."),
 
-    *needs_attention(FILE, "Site", "target_site"),
+    *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True),
 
     *exporter_faults("Site", MARKER),
     *certificate_expiring("site", MARKER),

@@ -113,14 +113,18 @@ void ShowFailover(const FailoverFact& f, const ServiceOptions& o, Samples& out) 
 Service::Service(ServiceOptions options)
     : options_(std::move(options)),
       watch_(options_.fall, options_.rise, options_.sure),
-      failovers_total_{{"failover", 0}, {"switchover", 0}, {"unseen", 0}} {}
+      failovers_total_{{"failover", 0}, {"switchover", 0}, {"unseen", 0}} {
+  downtime_.Configure(FromSeconds(options_.look_interval_seconds), FromSeconds(options_.patience_seconds));
+}
 
 void Service::Configure(ServiceOptions options) {
   options_ = std::move(options);
   watch_.Debounce(options_.fall, options_.rise, options_.sure);
+  downtime_.Configure(FromSeconds(options_.look_interval_seconds), FromSeconds(options_.patience_seconds));
 }
 
-OutageWatch::Event Service::Attempted(const Attempt& attempt, const Now& now) {
+OutageWatch::Event Service::Attempted(const Attempt& attempt, const Now& now, std::optional<Result> for_clients) {
+  downtime_.Add({for_clients.value_or(attempt.result), attempt.begin, attempt.end});
   if (attempt.result == Result::kOk || attempt.result == Result::kFail) {
     attempted_ = std::max(attempted_, attempt.end);
     if (watched_since_ == 0) watched_since_ = now.Unix(attempt.begin);
@@ -206,6 +210,10 @@ bool Service::Known(const Now& now) const {
   return attempted_ != Instant() && Seconds(now.at - attempted_) <= options_.patience_seconds;
 }
 
+std::optional<Found> Service::RepeatedOutages(const Now& now, std::string who) const {
+  return FaultOf(RecentDowntime(now), options_.downtime_causes, std::move(who));
+}
+
 void Service::Show(const Now& now, const std::vector<std::string>& holders, Samples& out) const {
   const std::string &service = options_.service, &scope = options_.scope;
   out.Add(kLookInterval, {service, scope}, options_.look_interval_seconds);
@@ -216,6 +224,7 @@ void Service::Show(const Now& now, const std::vector<std::string>& holders, Samp
   out.Add(kOutages, {service, scope}, outages_total_);
   out.Add(kShortFailures, {service, scope}, short_failures_total_);
   out.Add(kUnavailable, {service, scope}, unavailable_seconds_ + open_counted_seconds_);
+  ShowDowntime(service, scope, RecentDowntime(now), options_.downtime_causes, out);
   if (watch_.open()) {
     out.Add(kOpenOutage, {service, scope}, open_start_unix_seconds_);
     // An outage stays open for a while after the service works again, in case it fails once more. That time must not

@@ -10,6 +10,7 @@
 #include "common/metric.h"
 #include "common/text/json_writer.h"
 #include "common/verdict/board.h"
+#include "common/verdict/downtime.h"
 #include "common/verdict/loss.h"
 #include "common/verdict/outage.h"
 
@@ -33,6 +34,7 @@ struct ServiceOptions {
   std::string essence = "its service";
   // Of an outage, of a change of the holder, and of one that surely lost something.
   std::string outage_runbook = {}, change_runbook = {}, loss_runbook = {};
+  DowntimeCauses downtime_causes = {};  // Show() reports them under this service and scope.
 };
 
 // A service as it is now.
@@ -69,8 +71,9 @@ class Service {
   explicit Service(ServiceOptions options);
   void Configure(ServiceOptions options);  // a reload: objectives and intervals may change
 
-  // One attempt of the operation, in the order of ends. Returns what it changed.
-  OutageWatch::Event Attempted(const Attempt& attempt, const Now& now);
+  // One attempt of the operation, in the order of ends. Returns what it changed. `for_clients` replaces its
+  // result in the share of downtime, where a failure of the operation may be intended.
+  OutageWatch::Event Attempted(const Attempt& attempt, const Now& now, std::optional<Result> for_clients = {});
   // Whoever could tell whether an open outage goes on cannot be asked: it is closed as one that nobody
   // saw end. Nothing happens without one.
   void LoseSight(const Now& now);
@@ -103,6 +106,9 @@ class Service {
   // `holders`: who could hold the role.
   void Show(const Now& now, const std::vector<std::string>& holders, Samples& out) const;
   Headline Summary(const Now& now) const;
+  Downtime RecentDowntime(const Now& now) const { return downtime_.At(now.at); }
+  // The fault that the status page shows if outages keep recurring.
+  std::optional<Found> RepeatedOutages(const Now& now, std::string who = "") const;
   // "Failover from a to b 14 min ago; nothing was lost.", "" if it is an hour old.
   std::string RecentChange(const Now& now) const;
   ReportStrip Day(const std::string& name, const Now& now) const;  // its last 24 hours
@@ -111,7 +117,7 @@ class Service {
   // What survives a restart, as one JSON object, with the `most` newest outages and failovers, and
   // back: `age_seconds` ago it was written, absent when the clocks do not tell. An outage open for
   // less than ten minutes since goes on, another is closed as unknown. Counters start at 0 again.
-  int saved_revision() const { return saved_revision_; }
+  int saved_revision() const { return saved_revision_ + downtime_.revision(); }
   JsonValue Save(const Now& now, std::size_t most = kKeptFacts) const;
   void Restore(JsonView saved, std::optional<double> age_seconds, const Now& now);
 
@@ -124,6 +130,7 @@ class Service {
 
   ServiceOptions options_;
   OutageWatch watch_;
+  DowntimeWindow downtime_;
   Instant looked_ = Instant(), attempted_ = Instant();
   double watched_since_ = 0;  // by this process, in Unix seconds
   std::string holder_, last_holder_;
@@ -151,5 +158,7 @@ void ShowSiteOfHolder(const ServiceOptions& options, std::string_view holder, st
 // read again. Of many services it holds less each, to stay within kMaxStateBytes.
 std::string StateFile(const std::vector<const Service*>& services, const Now& now,
                       const JsonObject& more = {});
+// When a state file was written, on the clock of this process. Absent if the clocks do not tell.
+std::optional<Instant> SavedAt(JsonView file, const Now& now);
 // Gives each of `services` back what was saved of it.
 void RestoreServices(JsonView saved, const Now& now, const std::vector<Service*>& services);

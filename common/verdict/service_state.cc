@@ -13,6 +13,7 @@ constexpr double kOpenAtMostSeconds = 600;
 constexpr double kMaxAgoSeconds = 1e8;   // three years: fits into a Duration
 constexpr double kMaxUnixSeconds = 1e11;
 constexpr std::size_t kMaxText = 256;
+constexpr std::size_t kTroublesPerFact = 18;  // With kKeptFacts, that is all that a DowntimeWindow holds.
 
 // A number of the file, if it is one that makes sense.
 std::optional<double> Within(JsonView json, double max) {
@@ -152,7 +153,8 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
                     {"holder", last_holder_},
                     {"open", open},
                     {"outages", WriteList(outages_, most)},
-                    {"failovers", WriteList(failovers_, most)}};
+                    {"failovers", WriteList(failovers_, most)},
+                    {"downtime", downtime_.Save(now.at, kTroublesPerFact * most)}};
 }
 
 void Service::Restore(JsonView saved, std::optional<double> age_seconds, const Now& now) {
@@ -160,6 +162,7 @@ void Service::Restore(JsonView saved, std::optional<double> age_seconds, const N
   ReadList(saved["failovers"], ReadFailover, failovers_);
   last_holder_ = Text(saved["holder"]);
   counted_from_ = now.at;
+  if (age_seconds && *age_seconds <= kMaxAgoSeconds) downtime_.Restore(saved["downtime"], now.at - FromSeconds(*age_seconds));
   JsonView open = saved["open"];
   auto first = Within(open["first_fail_ago"], kMaxAgoSeconds);
   auto last = Within(open["last_fail_ago"], kMaxAgoSeconds);
@@ -190,6 +193,12 @@ std::string StateFile(const std::vector<const Service*>& services, const Now& no
     std::string file = JsonValue(json).text() + "\n";
     if (file.size() <= kMaxStateBytes || most == 0) return file;
   }
+}
+
+std::optional<Instant> SavedAt(JsonView file, const Now& now) {
+  const auto age = Age(file, now);
+  if (!age || *age > kMaxAgoSeconds) return std::nullopt;
+  return now.at - FromSeconds(*age);
 }
 
 void RestoreServices(JsonView file, const Now& now, const std::vector<Service*>& services) {

@@ -340,6 +340,13 @@ Row RowOf(const CauseFacts& f) {
 
 }  // namespace
 
+constexpr char kCompareOutages[] =
+    "Look for what the outages on this page have in common, and read FTL's log at those times.";
+const Cause kFailsRepeatedly{"fails_repeatedly", "it fails to resolve names repeatedly", kCompareOutages,
+                             "ServiceFailsOften", FaultLevel::kDefect};
+const Cause kDnsOftenDown{"often_down", "clients are without DNS again and again", kCompareOutages, "PiholesOftenDown",
+                          FaultLevel::kOutage};
+
 std::vector<std::string> Degradation::Subjects() const {
   switch (OfDegradation(*this)) {
     case kLocalNameFails:

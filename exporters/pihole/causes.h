@@ -74,6 +74,9 @@ struct Upkeep {
 // Returns the worst of these faults, unless the diagnosis has one that clients notice.
 Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep);
 
+// Outages that keep recurring: of one Pi-hole or route, and of the DNS that clients get. See downtime.h.
+extern const Cause kFailsRepeatedly, kDnsOftenDown;
+
 // How many Pi-holes or routes resolve new names.
 struct Resolving {
   int yes = 0, no = 0, unknown = 0;

@@ -491,6 +491,23 @@ const Cause kCommitsWouldWait{
 const Cause kProxyMismatch{"proxy_mismatch", "HAProxy's view of it contradicts its role", "", "PostgresHaproxyMismatch",
                            FaultLevel::kDefect};
 
+constexpr char kCompareOutages[] =
+    "Look for what the outages on this page have in common, and read the server's log at those times.";
+const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOutages, "PostgresOftenDown",
+                       FaultLevel::kOutage};
+const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",
+                        FaultLevel::kDefect};
+const Cause kWritePortOftenDown{"write_port_often_down", "the write port fails again and again", kCompareOutages,
+                                "PostgresOftenDown", FaultLevel::kOutage};
+const Cause kWritePortFailsOften{"write_port_fails_often", "the write port fails now and then", kCompareOutages,
+                                 "ServiceFailsOften", FaultLevel::kDefect};
+const Cause kReadPortFailsOften{"read_port_fails_often", "the read port fails repeatedly", kCompareOutages,
+                                "ServiceFailsOften", FaultLevel::kDefect};
+const Cause kClientsOftenFail{"clients_often_fail", "clients wait or fail again and again", kCompareOutages,
+                              "PostgresOftenDown", FaultLevel::kOutage};
+const Cause kClientsSometimesFail{"clients_sometimes_fail", "clients wait or fail now and then", kCompareOutages,
+                                  "ServiceFailsOften", FaultLevel::kDefect};
+
 const Cause* Of(Answer answer) {
   static const Cause refused{
       "refused",

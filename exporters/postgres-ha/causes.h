@@ -81,6 +81,9 @@ extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait
 // What the faults of the standbys mean for the next failure.
 extern const Cause kNoCandidate, kSiteWithoutStandby, kRpoAtRisk, kHistoryDiverged, kStandbyHangs, kStandbyRefuses,
     kFewMembers, kFewMembersOfStandbyCluster, kProxyMismatch, kCommitsWouldWait;
+// Outages that keep recurring, of the leader, its ports and the application. See downtime.h.
+extern const Cause kOftenDown, kFailsOften, kWritePortOftenDown, kWritePortFailsOften, kReadPortFailsOften,
+    kClientsOftenFail, kClientsSometimesFail;
 
 // Why a poll failed, or null if it succeeded. It is always a defect, because the member may be a standby.
 const Cause* Of(Answer answer);

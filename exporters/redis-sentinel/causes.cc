@@ -423,15 +423,27 @@ const Cause kDownAfterTooLong{"down_after_too_long", "its down-after-millisecond
                               "Lower that setting, or raise or remove the objective.", "RedisDownAfterTooLong",
                               FaultLevel::kDefect};
 
+constexpr char kCompareOutages[] =
+    "Look for what the outages on this page have in common, and read the server's log at those times.";
+const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOutages, "RedisOftenDown",
+                       FaultLevel::kOutage};
+const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",
+                        FaultLevel::kDefect};
+const Cause kRouteOftenDown{"route_often_down", "the address that clients use fails again and again", kCompareOutages,
+                            "RedisOftenDown", FaultLevel::kOutage};
+const Cause kRouteFailsOften{"route_fails_often", "the address that clients use fails now and then", kCompareOutages,
+                             "ServiceFailsOften", FaultLevel::kDefect};
+
 const Cause kAofFails{"aof_fails", "it cannot write its append-only file", "", "RedisAofWriteFailing",
                       FaultLevel::kDanger};
-const Cause kNoFailover{"no_failover", "no failover is possible", "", kFailoverNotPossible, FaultLevel::kDanger};
-const Cause kRouteFails{"route_fails", "clients cannot write at this address", "", kWriteRouteDown,
-                        FaultLevel::kOutage};
-const Cause kStateUnknown{"state_unknown", "its state is unknown", "", kNobodyLooking, FaultLevel::kDanger};
-const Cause kLesserFault{"lesser_fault", "it has a fault, but serves its clients", "", kNeedsAttention,
+const Cause kNoFailover{"no_failover", "the Sentinels could not have failed over", "", kFailoverNotPossible,
+                        FaultLevel::kDanger};
+const Cause kRouteFails{"route_fails", "new connections to the address that clients use have not reached the master",
+                        "", kWriteRouteDown, FaultLevel::kOutage};
+const Cause kStateUnknown{"state_unknown", "a failure would raise no alert", "", kNobodyLooking, FaultLevel::kDanger};
+const Cause kLesserFault{"lesser_fault", "a fault that no other alert reports", "", kNeedsAttention,
                          FaultLevel::kDefect};
-const Cause kIntended{"intended", "that is intended", "", kNeedsAttention, FaultLevel::kNote};
+const Cause kIntended{"intended", "is intended", "", kNeedsAttention, FaultLevel::kNote};
 
 std::vector<IncidentKind> IncidentKinds() {
   return {

@@ -61,6 +61,8 @@ extern const Cause kFewerReplicas, kUnlistedReplica, kFewerSentinels, kSentinelM
 extern const Cause kPromotionRenamed, kSentinelsLackRight, kSentinelWouldAbort, kSuccessorLacksUser,
     kSuccessorLacksReplicas, kWrongMasterPassword, kSuccessorDiffers, kDownAfterTooLong;
 
+// Outages that keep recurring, of the master and of the address that clients use. See downtime.h.
+extern const Cause kOftenDown, kFailsOften, kRouteOftenDown, kRouteFailsOften;
 // Other causes are judged as these, depending on the situation. See Found::judged_as.
 extern const Cause kAofFails, kNoFailover, kRouteFails, kStateUnknown, kLesserFault, kIntended;
 

@@ -57,6 +57,12 @@ const Cause kFailoverIsOverdue{"failover_overdue", "is down, and the DNS provide
 const Cause kProviderCheckFails{"provider_check_fails", "serves clients, but fails the DNS provider's check",
                                 "Compare provider_url with what the provider checks, and let the exporter request it.",
                                 "SiteNeedsAttention", FaultLevel::kDefect};
+constexpr char kCompareOutages[] =
+    "Look for what the outages on this page have in common, and read the server's log at those times.";
+const Cause kOftenDown{"often_down", "users are without the service again and again", kCompareOutages, "SiteOftenDown",
+                       FaultLevel::kOutage};
+const Cause kFailsOften{"fails_often", "users are without the service now and then", kCompareOutages,
+                        "ServiceFailsOften", FaultLevel::kDefect};
 const Cause kPagingCheckFails{"check_fails", "fails", "", "SiteCheckDown", FaultLevel::kOutage};
 const Cause kCheckIsUnknown{"check_unknown", "has no result", "", "SiteCheckUnknown", FaultLevel::kDefect};
 const Cause kCheckFailsOften{"check_fails_often", "some attempts fail while others pass", "", "SiteCheckFailsOften",

@@ -19,6 +19,8 @@ extern const Cause kAddressFails, kSomeRequestsFail, kSlow, kStandbyNotReady, kP
 extern const Cause kActiveSiteDown, kAllSitesDown, kFormerSiteDown, kFailoverIsOverdue;
 // For a site whose state is unknown.
 extern const Cause kStateUnknown, kNeverSeenFromInside, kNoIpv6, kOnlyRedirects, kBehindProxy;
+// For the public name, if its outages keep recurring. See downtime.h.
+extern const Cause kOftenDown, kFailsOften;
 // For a check.
 extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kCheckFailsOften,
     kDependencyFails, kCertificateOverdue;

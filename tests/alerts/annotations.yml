@@ -41,7 +41,8 @@ BackupNeverSucceeded:
     wrong pattern for file names. Compare the folder with files.names.
 BackupNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
-  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+  description: >-
+    A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
 BackupNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -197,7 +198,8 @@ PiholeListFailing:
   description: For two days at least one enabled list has failed to download. Pi-hole uses its old copy, or nothing.
 PiholeNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
-  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+  description: >-
+    A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
 PiholeNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -221,6 +223,11 @@ PiholeSeatsLow:
   description: >-
     When all sessions are in use, every login fails, including that of the admin page. Usually a client logs in
     repeatedly instead of keeping its session.
+PiholesOftenDown:
+  dashboard: sentinel-failover
+  description: >-
+    Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+    page lists them, with their causes where they are known.
 PiholeUpstreamDead:
   dashboard: sentinel-component-health
   description: >-
@@ -319,7 +326,8 @@ PostgresMemberDiverged:
     the only copy of acknowledged commits. Pause Patroni and copy the rows before the member is rewound.
 PostgresNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
-  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+  description: >-
+    A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
 PostgresNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -340,6 +348,11 @@ PostgresNobodyLooking:
   description: >-
     The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
     Check the exporter's password, pg_hba.conf and the network.
+PostgresOftenDown:
+  dashboard: sentinel-failover?var-scope={scope}
+  description: >-
+    Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+    page lists them, with their causes where they are known.
 PostgresOldTransaction:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -533,7 +546,8 @@ RedisMemoryNearLimit:
     grown, or raise maxmemory while the host has memory left.
 RedisNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
-  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+  description: >-
+    A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
 RedisNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -566,6 +580,11 @@ RedisNodeRestarting:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
     Each restart ended all its connections. Its log, or the kernel's, shows why it stops.
+RedisOftenDown:
+  dashboard: sentinel-failover?var-scope={scope}
+  description: >-
+    Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+    page lists them, with their causes where they are known.
 RedisPersistenceOff:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
@@ -728,7 +747,8 @@ SiteLost:
     back. SiteDown or SitesDown reports the loss.
 SiteNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
-  description: A fault that has no alert of its own persists, or several faults alternate. The status page says what to do.
+  description: >-
+    A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
 SiteNoExporter:
   dashboard: sentinel-ha-overview
   description: >-
@@ -739,6 +759,11 @@ SiteNobodyLooking:
   description: >-
     The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
     observed.
+SiteOftenDown:
+  dashboard: sentinel-failover
+  description: >-
+    Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+    page lists them, with their causes where they are known.
 SiteProviderCheckMisleads:
   dashboard: sentinel-failover
   description: >-
@@ -820,6 +845,11 @@ ServerCertificateExpiring:
   description: >-
     After the expiry, clients that verify this server cannot open new connections. Renew its certificate, or the one in
     its chain that expires first, and reload the server.
+ServiceFailsOften:
+  dashboard: sentinel-failover?var-scope={scope}
+  description: >-
+    Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+    causes where they are known.
 ServiceNameConflict:
   dashboard: sentinel-ha-overview
   description: >-

@@ -44,6 +44,8 @@ false-alarms/site_incidents.py:
   site_healthy_login_required: [SiteNobodyLooking]
 
 # These take hours, so they run on the simulated clock.
+common/downtime_test.cc:
+  JudgesEachSeededPatternAtEveryMoment: [PostgresOftenDown, RedisOftenDown, PiholesOftenDown, SiteOftenDown]
 exporters/backup-status/healthy_test.cc:
   IsNotMissedWhileItsFileGrows: [BackupMissed]
   IsNotOverdueWhileItsFileGrows: [BackupNeverSucceeded]

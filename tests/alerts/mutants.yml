@@ -1043,3 +1043,15 @@
 - {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
 - {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole) pihole:not_resolving", new: ""}
 - {rule: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}
+
+# ---- Floors
+- {rule: "redis:failing_again", alert: RedisOftenDown, name: one observer suffices, old: "unless on (service, scope)",
+   new: "or on (service, scope)"}
+- {rule: "redis:failing_again", alert: RedisOftenDown, name: begins after the end, old: "< scalar", new: "!= scalar"}
+- {rule: PostgresOftenDown, name: the higher share of two observers, old: "min by", new: "max by"}
+- {rule: PiholesOftenDown, name: ends between two outages, old: "or ALERTS", new: "unless ALERTS"}
+- {rule: SiteOftenDown, name: the higher share of two observers, old: "min by", new: "max by"}
+- {rule: "postgres:active_alerts", alert: PostgresNeedsAttention, name: an alert that never fires counts, old: "[8m]) > 0",
+   new: "[8m]) < 0"}
+- {rule: "postgres:unreported_faults", alert: PostgresNeedsAttention, name: any waiting alert hides a fault,
+   old: '{alertstate="firing",severity!="info",', new: '{severity!="info",'}

@@ -31,16 +31,21 @@ ServiceOptions ToServiceOptions(const PiholesOptions& all, const std::string& sc
 }
 
 ServiceOptions OfOne(const PiholesOptions& all, const std::string& name) {
-  return ToServiceOptions(all, name, "filtered DNS", "PiholeDown");
+  ServiceOptions one = ToServiceOptions(all, name, "filtered DNS", "PiholeDown");
+  one.downtime_causes = {.lasting = &kFailsRepeatedly};
+  return one;
 }
 ServiceOptions OfRoute(const PiholesOptions& all, const std::string& name) {
   ServiceOptions route = ToServiceOptions(all, name, "filtered DNS at this address", "PiholesDown");
   route.service = "dns_route";
   route.has_holder = true;
+  route.downtime_causes = {&kFailsRepeatedly, &kDnsOftenDown};
   return route;
 }
 ServiceOptions OfAll(const PiholesOptions& all) {
-  return ToServiceOptions(all, "all", "filtered DNS from any Pi-hole", "PiholesDown");
+  ServiceOptions any = ToServiceOptions(all, "all", "filtered DNS from any Pi-hole", "PiholesDown");
+  any.downtime_causes = {.often = &kDnsOftenDown};  // Each Pi-hole has its own ticket.
+  return any;
 }
 
 // systemd restarts a crashed FTL before two polls have confirmed that its shared address has moved.

@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/verdict/availability.h"
 
+#include "exporters/postgres-ha/causes.h"
+
 #include <algorithm>
 
 namespace {
@@ -18,7 +20,8 @@ ServiceOptions WriteServiceOptions(const DataSetOptions& options) {
           .essence = "writable member",
           .outage_runbook = "PostgresNoLeader",
           .change_runbook = "PostgresFailover",
-          .loss_runbook = "PostgresDataLost"};
+          .loss_runbook = "PostgresDataLost",
+          .downtime_causes = {&cause::kFailsOften, &cause::kOftenDown}};
 }
 
 // Whether all members are standbys that receive WAL, from a stream or from an archive.

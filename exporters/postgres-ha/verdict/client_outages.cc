@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/verdict/client_outages.h"
 
+#include "exporters/postgres-ha/causes.h"
+
 #include <algorithm>
 
 namespace {
@@ -18,7 +20,8 @@ ServiceOptions ClientServiceOptions(const DataSetOptions& options) {
           .rise = 1,
           .has_holder = false,
           .essence = "service for the application",
-          .outage_runbook = "PostgresClientsBlocked"};
+          .outage_runbook = "PostgresClientsBlocked",
+          .downtime_causes = {&cause::kClientsSometimesFail, &cause::kClientsOftenFail}};
 }
 
 }  // namespace

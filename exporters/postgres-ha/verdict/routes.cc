@@ -1,5 +1,7 @@
 #include "exporters/postgres-ha/verdict/routes.h"
 
+#include "exporters/postgres-ha/causes.h"
+
 #include <algorithm>
 
 using namespace std::chrono_literals;
@@ -27,6 +29,9 @@ ServiceOptions ToServiceOptions(const DataSetOptions& o, RouteKind kind) {
   s.scope = o.name;
   s.essence = kind == RouteKind::kReadWrite ? "working write port" : "working read port";
   s.outage_runbook = kind == RouteKind::kReadWrite ? "PostgresWriteRouteDown" : "PostgresReadRouteDown";
+  s.downtime_causes = kind == RouteKind::kReadWrite
+                          ? DowntimeCauses{&cause::kWritePortFailsOften, &cause::kWritePortOftenDown}
+                          : DowntimeCauses{.lasting = &cause::kReadPortFailsOften};
   s.rto_objective_seconds = o.rto_objective_seconds;
   Duration interval = o.sites.front().route_interval;
   s.look_interval_seconds = Seconds(interval);

@@ -435,7 +435,7 @@ double LoadSeconds(const Info& master) {
 }
 
 // The longer of two outages: the failover, and a restart that ends at about the time when the failover begins.
-double Downtime(const Scenario& scenario, int successor_requires, double sync_delay_seconds) {
+double DowntimeSeconds(const Scenario& scenario, int successor_requires, double sync_delay_seconds) {
   const std::string& name = scenario.set.nodes.announced;
   const Info& master = scenario.InfoOf(name);
   int parallel_syncs = INT32_MAX;
@@ -561,7 +561,7 @@ void CheckMasterFailure(const Scenario& scenario, Checklist& list) {
   if (HasUnmeasuredScript(scenario))
     return list.ExpectFailover(summary + " The client-reconfig-script has not been timed yet.", std::nullopt);
   const double sync_delay = SyncDelaySeconds(scenario, candidates);
-  const double downtime = Downtime(scenario, required, sync_delay);
+  const double downtime = DowntimeSeconds(scenario, required, sync_delay);
   if (downtime > scenario.set.service.options().rto_objective_seconds)
     summary += " " + WhyDowntimeIsLong(scenario, sync_delay);
   list.ExpectFailover(summary, downtime);

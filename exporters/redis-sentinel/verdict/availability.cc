@@ -26,6 +26,7 @@ ServiceOptions ToServiceOptions(const DeploymentOptions& options, const std::str
   service.service = "redis";
   service.scope = scope;
   service.outage_runbook = "RedisNoMaster";
+  service.downtime_causes = {&kFailsOften, &kOftenDown};
   service.change_runbook = "RedisFailover";
   service.loss_runbook = "RedisWritesLost";
   service.rto_objective_seconds = options.rto_objective_seconds;

@@ -13,6 +13,7 @@ ServiceOptions RouteServiceOptions(const ServiceOptions& master, const Deploymen
   route.service = "redis_rw";
   route.essence = "working address for clients";
   route.outage_runbook = "RedisWriteRouteDown";
+  route.downtime_causes = {&kRouteFailsOften, &kRouteOftenDown};
   route.has_holder = false;
   route.look_interval_seconds = Seconds(options.look_interval);
   route.patience_seconds = Seconds(HoldsFor(options.look_interval, kPollTimeoutsPerNewClient * options.look_deadline));

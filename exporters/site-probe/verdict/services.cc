@@ -1,5 +1,6 @@
 #include "exporters/site-probe/verdict/services.h"
 
+#include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/own_host.h"
 
 namespace {
@@ -31,6 +32,7 @@ ServiceOptions PathServiceOptions(const SitesOptions& options, const std::string
 
 ServiceOptions AllClientsServiceOptions(const SitesOptions& options) {
   ServiceOptions all = MakeServiceOptions(options, "site", "all", "public service for all clients", "SiteUnreachable");
+  all.downtime_causes = {&kFailsOften, &kOftenDown};
   all.has_holder = true;
   return all;
 }

@@ -113,6 +113,17 @@ spec:
         - {name: priority, matchType: "=~", value: "P1|P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team"]
+    # A site fails whenever its database or Redis does.
+    - sourceMatch:
+        - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail"}
+      equal: ["namespace", "env", "environment", "team"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "SiteOftenDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "SiteRequestsFail"}
+      equal: ["namespace", "env", "environment", "team"]
     # An outage or a split brain covers the other alerts of the same service.
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"}

@@ -57,6 +57,13 @@ inhibit_rules:
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"']
     target_matchers: ['alertname=~"(Site|MonthBudget).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team"]
+  # A site fails whenever its database or Redis does.
+  - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"']
+    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail"']
+    equal: ["namespace", "env", "environment", "team"]
+  - source_matchers: ['alertname="SiteOftenDown"']
+    target_matchers: ['alertname="SiteRequestsFail"']
+    equal: ["namespace", "env", "environment", "team"]
   # An outage or a split brain covers the other alerts of the same service.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresSplitBrain|RedisSplitBrain|PiholesDown"']
     target_matchers: ['alertname=~"(Postgres|Redis|Pihole).+"', 'priority=~"P1|P2"']

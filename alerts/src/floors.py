@@ -1,0 +1,155 @@
+"""The rules that need no diagnosis. METHOD.md explains them.
+
+- A lasting fault on the status page raises an alert.
+- What is often down is down.
+"""
+from common import declared
+from rule import FAILOVER, OVERVIEW, P2, Alert, Rule, RuleFile, alert, define, record, threshold
+
+# groups.py replaces it with the names of the alerts that the settings leave out or change.
+TUNED_ALERTS = "TUNED_ALERTS"
+# They report what is over, so they explain no present fault.
+EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"
+LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
+
+
+def _unreported_faults(file: RuleFile, name: str, label: str, services: str, self_timed: str, by_name: bool) -> list[Rule]:
+    ours = f'component="{file.component}",alertname!="{name}"'
+    active = record(
+        f"{file.prefix}:active_alerts",
+        why="An alert that begins to wait again and again may never fire, so it does not count.",
+        expr=f"""
+            group by (scope, cause_alert, alertstate, severity) (label_replace(label_replace(
+              ALERTS{{{ours}}} unless ignoring (alertstate) changes(ALERTS_FOR_STATE{{{ours}}}[8m]) > 0
+              or ALERTS{{{ours},alertstate="firing"}},
+              "scope", "$1", "{label}", "(.+)"), "cause_alert", "$1", "alertname", "(.+)"))""")
+    exempt = "|".join(filter(None, (name, self_timed, TUNED_ALERTS)))
+    blind = f'ha_cause_level_info{{service=~"{services}",cause_alert=~".+(NobodyLooking|NotMonitored)"}}'
+    unreported = define(
+        f"{file.prefix}:unreported_faults",
+        why="""
+            Any other fault counts if neither its own alert is on its way, nor another one of its service fires. An outage
+            within its objective is no fault yet, nor is a blind exporter beside one that sees the service.""",
+        expr=f"""
+            group by (scope) (
+              fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
+              unless on (scope, cause_alert) {active.name}
+              unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
+              unless on (scope, cause_alert) (
+                {blind} and on (scope) (ha_service_up{{service=~"{services}"}} unless on (job, instance, scope) {blind})))
+            unless on (scope) ha_open_outage_seconds{{service=~"{services}"}} < ha_rto_objective_seconds
+            unless on (scope) (
+              {active.name}{{alertstate="firing",severity!="info",cause_alert!~"{EVENTS}"}}
+              unless on (scope) label_replace(ALERTS{{alertname="{name}",alertstate="firing"}}, "scope", "$1", "{label}", "(.+)"))
+            unless on () (
+              {active.name}{{alertstate="firing",severity="critical",scope=""}}
+              or ALERTS{{alertname=~"{LOST_SITE_OR_LINK}",alertstate="firing"}})""")
+    return [active, unreported]
+
+
+def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "", *,
+                    more_services: str = "", self_timed: str = "", by_name: bool = False) -> list[Rule]:
+    """The exporter's one ticket for the faults that no other alert reports.
+
+    label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
+    never_covered: a pattern for the causes that have nothing to do with those alerts. more_services: further values of the
+    causes' label `service`. self_timed: alerts that wait for an objective in their condition, and so are never pending.
+    by_name: the label of a cause's own alert need not be the cause's scope."""
+    name = f"{begin}NeedsAttention"
+    services = "|".join(filter(None, (file.services, more_services)))
+    faults = "ha_cause_level_info{service=~'%s',cause_level!='note'%s}"
+    of_any_scope = (faults % (file.services, "")).replace("'", '"')
+    window = "8m"  # It is shorter than `for`, so that a single change of the fault is no alternation.
+    current = f"group by (scope, cause_alert) (fresh({of_any_scope}))"
+
+    def firing(matcher: str) -> str:
+        alerts = f'ALERTS{{component="{file.component}",alertstate="firing",{matcher}}}'
+        return f'label_replace({alerts}, "scope", "$1", "{label}", "(.+)")'
+
+    reported = f"""label_replace({firing(f'alertname!="{name}"')}, "cause_alert", "$1", "alertname", "(.+)")"""
+    alternating = define(
+        f"{file.prefix}:alternating_faults",
+        why="A service that alternates between faults always has one, but each ends before its own alert fires.",
+        expr=f"""
+            group by (scope) (last_over_time({of_any_scope}[{window}]) unless on (scope, cause_alert) ({current} or {reported}))
+            and on (scope) ({current} unless on (scope, cause_alert) {reported})
+            unless on (scope) {firing('severity="critical"')}""")
+    condition = f"{declared(name)} or {alternating.name}"
+    if covered_by:
+        condition = f"""({condition}) unless on (scope) (
+            {firing(f'alertname=~"{covered_by}"')}
+            unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
+            unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
+    return [alternating, *_unreported_faults(file, name, label, services, self_timed, by_name), alert(
+        name, P2, for_="10m",
+        expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
+        summary=f"""
+            {{{{ $labels.scope }}}}: needs attention{{{{ range printf
+            "group by (who, is) (last_over_time({faults % (services, ",scope=%q")}[{window}]))" $labels.scope | query | sortByLabel "is"
+            }}}}; {{{{ with .Labels.who }}}}{{{{ . }}}}: {{{{ end }}}}{{{{ .Labels.is }}}}{{{{ end }}}}""",
+        description="""
+            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.""",
+        dashboard=OVERVIEW, of="scope")]
+
+
+def failing_again(file: RuleFile, more_services: str = "") -> list[Rule]:
+    """What `repeated_outages` needs, once in a file."""
+    services = f'{{service=~"{"|".join(filter(None, (file.services, more_services)))}"}}'
+    recent = threshold(f"{file.prefix}:recent_failure_seconds", 75, """
+        How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
+        outage itself has resolved.""")
+    return [recent, record(
+        f"{file.prefix}:failing_again",
+        why="An exporter that has seen no failure overrules the others, which may have network problems of their own.",
+        expr=f"""
+            max by (service, scope) (fresh(ha_since_last_failure_seconds{services})) < scalar({recent.name})
+            unless on (service, scope) (fresh(ha_downtime_ratio{services}) unless ha_since_last_failure_seconds)""")]
+
+
+def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins: str = "") -> str:
+    """The share of downtime by scope, where the exporters report a cause for the alert `name`, which must keep that label.
+
+    begins: a further condition for the beginning of the alert, with the labels `service` and `scope`."""
+    services = "|".join(filter(None, (file.services, more_services)))
+    further = f"and on (service, scope) ({begins})" if begins else ""
+    return f"""
+        max by (scope) (
+          min by (service, scope) (
+            fresh(ha_downtime_ratio{{service=~"{services}"}})
+            and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})
+          and on (scope) (
+            {file.prefix}:failing_again {further}
+            or ALERTS{{alertname="{name}",component="{file.component}",alertstate="firing"}}))"""
+
+
+def share_and_causes(file: RuleFile, name: str) -> str:
+    """The end of a summary."""
+    return f"""down for {{{{ $value | humanizePercentage }}}} of the last ten minutes{{{{ range printf
+        "group by (is) (ha_cause_level_info{{service=~'{file.services}',scope=%q,cause_alert='{name}'}})" $labels.scope | query
+        | sortByLabel "is" }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
+
+
+def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "") -> Alert:
+    """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text."""
+    share = repeated_outages(file, name)
+    return alert(
+        name, priority,
+        expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
+        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
+        description="""
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.""",
+        dashboard=FAILOVER, of="scope" if label else "", covered_by=covered_by)
+
+
+def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject: str = "") -> Alert:
+    """covered_by: the pages on the same outages."""
+    name = "ServiceFailsOften"
+    return alert(
+        name, P2,
+        expr=f'label_replace({repeated_outages(file, name)}, "{label}", "$1", "scope", "(.+)")',
+        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
+        description="""
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.""",
+        dashboard=FAILOVER, of="scope", covered_by=covered_by)

@@ -1,0 +1,201 @@
+#include "common/verdict/downtime.h"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <limits>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "common/verdict/words.h"
+
+namespace {
+
+const Metric kDowntimeRatio(
+    "ha_downtime_ratio", Type::kGauge,
+    "The share of the last ten minutes, or of 40 polls if they take longer, in which the service failed.", "service",
+    "scope");
+const Metric kRecentOutages("ha_recent_outages", Type::kGauge,
+                            "The outages in ha_downtime_ratio, however short. Absent after an hour without a failure.",
+                            "service", "scope");
+const Metric kSinceFailure("ha_since_last_failure_seconds", Type::kGauge,
+                           "The time since the service last failed. Absent after an hour.", "service", "scope");
+
+constexpr Duration kShortestWindow = std::chrono::minutes(10);
+constexpr int kIntervalsPerWindow = 40;
+constexpr int kRememberedWindows = 6;
+constexpr int kTroublesPerWindow = 60;  // It bounds the memory.
+
+constexpr std::size_t kOutagesIfOften = 4;
+constexpr double kOftenRatio = 0.24;  // A true quarter must reach it, although polls blur the edges of each outage.
+constexpr std::size_t kOutagesIfLasting = 6;
+constexpr double kLastingRatio = 0.05;
+constexpr int kLastingWindows = 2;
+constexpr double kEndsAtPartOfRatio = 0.5;
+
+constexpr Duration kShortestRecovery = std::chrono::minutes(1);
+constexpr int kPausesPerRecovery = 3;
+
+constexpr double kMaxSavedNumber = 1e7;
+
+}  // namespace
+
+void DowntimeWindow::Configure(Duration interval, Duration patience) {
+  window_ = std::max(kShortestWindow, kIntervalsPerWindow * interval);
+  patience_ = patience;
+}
+
+void DowntimeWindow::Add(const Attempt& attempt) {
+  if (attempt.result == Result::kOk || attempt.result == Result::kFail)
+    Add(attempt.begin, attempt.end, attempt.result == Result::kFail ? 1 : 0);
+}
+
+// The share is one of time, not of attempts, because a failing target is polled faster. The time between two attempts
+// belongs half to each.
+void DowntimeWindow::Add(Instant begin, Instant end, double failed_ratio) {
+  if (last_) begin = std::max(begin, last_->begin);
+  const bool is_continuous = last_ && begin - last_->end <= patience_;
+  const Sample before = is_continuous ? *last_ : Sample{begin, begin, 0};
+  const bool continues_outage = last_ && last_->failed_ratio == 1 && failed_ratio == 1;
+  const Duration half = (begin - before.begin) / 2;
+
+  if (before.failed_ratio > 0 && !troubles_.empty()) {
+    troubles_.back().failed_seconds += before.failed_ratio * Seconds(half);
+    troubles_.back().end = before.begin + half;
+  }
+  if (failed_ratio > 0) {
+    if (!continues_outage || troubles_.empty()) BeginOutage(begin - half);
+    troubles_.back().failed_seconds += failed_ratio * Seconds(half);
+    troubles_.back().end = begin;
+  }
+  last_ = {begin, end, failed_ratio};
+
+  while (!troubles_.empty() && end - troubles_.front().end > kRememberedWindows * window_) troubles_.pop_front();
+  const Frequency frequency = Judge(end);
+  if (std::exchange(frequency_, frequency) != frequency) ++revision_;
+}
+
+void DowntimeWindow::BeginOutage(Instant at) {
+  if (!troubles_.empty() && at - troubles_.back().begin < window_ / kTroublesPerWindow) {
+    ++troubles_.back().outages;
+    return;
+  }
+  troubles_.push_back({at, at});
+  if (troubles_.size() >= kOutagesIfOften) ++revision_;  // A few failures are not worth a write to the disk.
+}
+
+// With `typical_rank`, no outage counts for more than twice the one that has this rank by length. So a long outage is
+// not turned into a series by a few short ones.
+double DowntimeWindow::FailedRatio(Instant now, Duration span, std::optional<std::size_t> typical_rank) const {
+  double most_seconds = std::numeric_limits<double>::infinity();
+  if (typical_rank) {
+    if (troubles_.size() < *typical_rank) return 0;
+    std::vector<double> lengths;
+    for (const Trouble& trouble : troubles_) lengths.push_back(trouble.failed_seconds);
+    const auto typical = lengths.begin() + static_cast<std::ptrdiff_t>(*typical_rank - 1);
+    std::ranges::nth_element(lengths, typical, std::greater());
+    most_seconds = 2 * *typical;
+  }
+  double seconds = 0;
+  for (const Trouble& trouble : troubles_) {
+    const double inside_seconds = Seconds(span - (now - trouble.end));
+    const double length_seconds = Seconds(trouble.end - trouble.begin);
+    if (inside_seconds <= 0) continue;
+    const double part = inside_seconds < length_seconds ? inside_seconds / length_seconds : 1;
+    seconds += std::min(most_seconds, part * trouble.failed_seconds);
+  }
+  return std::min(1.0, seconds / Seconds(span));
+}
+
+// The share takes a whole window to fall, but a repair shows earlier: as a pause that is much longer than any before.
+bool DowntimeWindow::IsOver(Instant now) const {
+  Duration longest_pause{};
+  for (std::size_t i = 1; i < troubles_.size(); ++i)
+    longest_pause = std::max(longest_pause, troubles_[i].begin - troubles_[i - 1].end);
+  const Duration recovery = std::clamp(kPausesPerRecovery * longest_pause, kShortestRecovery, window_ * 3 / 2);
+  return now - troubles_.back().end > recovery;
+}
+
+Frequency DowntimeWindow::Judge(Instant now) const {
+  if (troubles_.size() < kOutagesIfOften || IsOver(now)) return Frequency::kRare;
+  const double often_ratio = kOftenRatio * (frequency_ == Frequency::kOften ? kEndsAtPartOfRatio : 1);
+  if (FailedRatio(now, window_, kOutagesIfOften) >= often_ratio) return Frequency::kOften;
+  if (FailedRatio(now, kLastingWindows * window_, kOutagesIfLasting) > kLastingRatio) return Frequency::kLasting;
+  if (frequency_ == Frequency::kRare) return Frequency::kRare;
+  const double ratio = std::max(FailedRatio(now, kLastingWindows * window_, kOutagesIfOften),
+                                FailedRatio(now, kRememberedWindows * window_, kOutagesIfOften));
+  return ratio > kLastingRatio * kEndsAtPartOfRatio ? Frequency::kLasting : Frequency::kRare;
+}
+
+Downtime DowntimeWindow::At(Instant now) const {
+  if (!last_ || now - last_->end > window_) return {};
+  Downtime downtime{
+      .ratio = FailedRatio(now, window_, std::nullopt), .window_seconds = Seconds(window_), .frequency = Judge(now)};
+  for (const Trouble& trouble : troubles_)
+    if (now - trouble.end < window_) downtime.outages += trouble.outages;
+  if (!troubles_.empty()) downtime.since_failure_seconds = std::max(0.0, Seconds(now - troubles_.back().end));
+  return downtime;
+}
+
+JsonValue DowntimeWindow::Save(Instant now, std::size_t most) const {
+  if (troubles_.empty() || most == 0) return nullptr;
+  const auto rounded = [](double seconds) { return std::round(std::max(0.0, seconds) * 100) / 100; };
+  JsonArray troubles;
+  for (std::size_t i = troubles_.size() - std::min(most, troubles_.size()); i < troubles_.size(); ++i) {
+    const Trouble& trouble = troubles_[i];
+    troubles.push_back(JsonObject{{"begin_ago", rounded(Seconds(now - trouble.begin))},
+                                  {"end_ago", rounded(Seconds(now - trouble.end))},
+                                  {"failed_seconds", rounded(trouble.failed_seconds)},
+                                  {"outages", trouble.outages}});
+  }
+  return JsonObject{{"is_often", frequency_ == Frequency::kOften},
+                    {"is_lasting", frequency_ == Frequency::kLasting},
+                    {"is_failing", last_ && last_->failed_ratio == 1},
+                    {"troubles", troubles}};
+}
+
+void DowntimeWindow::Restore(JsonView saved, Instant saved_at) {
+  const auto number = [](JsonView json) {
+    const std::optional<double> value = json.Number();
+    return value && *value >= 0 && *value <= kMaxSavedNumber ? value : std::nullopt;
+  };
+  troubles_.clear();
+  for (JsonView item : saved["troubles"].Items()) {
+    const auto begin_ago = number(item["begin_ago"]), end_ago = number(item["end_ago"]);
+    const auto failed_seconds = number(item["failed_seconds"]), outages = number(item["outages"]);
+    if (!begin_ago || !end_ago || !failed_seconds || !outages || *end_ago > *begin_ago) continue;
+    const Instant begin = saved_at - FromSeconds(*begin_ago);
+    if (!troubles_.empty() && begin < troubles_.back().begin) continue;
+    // The bound keeps the sum of all counts within an int.
+    const int count = static_cast<int>(std::min(*outages, 1e6));
+    troubles_.push_back({begin, saved_at - FromSeconds(*end_ago), *failed_seconds, count});
+    if (troubles_.size() > kRememberedWindows * kTroublesPerWindow) troubles_.pop_front();
+  }
+  if (troubles_.empty()) return;
+  if (saved["is_lasting"].Bool() == true) frequency_ = Frequency::kLasting;
+  if (saved["is_often"].Bool() == true) frequency_ = Frequency::kOften;
+  // An outage that outlasts a restart of the exporter is still one outage.
+  const Instant last_failure = troubles_.back().end;
+  last_ = saved["is_failing"].Bool() == true ? Sample{last_failure, last_failure, 1} : Sample{saved_at, saved_at, 0};
+}
+
+std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes, std::string who) {
+  const bool pages = downtime.frequency == Frequency::kOften && causes.often != nullptr;
+  const Cause* cause = pages ? causes.often : causes.lasting;
+  if (downtime.frequency == Frequency::kRare || cause == nullptr) return std::nullopt;
+  return Found{
+      .cause = cause,
+      .who = std::move(who),
+      .detail = absl::StrFormat("%.0f %% of the last %s, in %d outage%s", 100 * downtime.ratio.value_or(0),
+                                InWords(downtime.window_seconds), downtime.outages, downtime.outages == 1 ? "" : "s")};
+}
+
+void ShowDowntime(std::string_view service, std::string_view scope, const Downtime& downtime,
+                  const DowntimeCauses& causes, Samples& out) {
+  if (downtime.ratio) out.Add(kDowntimeRatio, {service, scope}, *downtime.ratio);
+  if (!downtime.since_failure_seconds) return;
+  out.Add(kRecentOutages, {service, scope}, downtime.outages);
+  out.Add(kSinceFailure, {service, scope}, *downtime.since_failure_seconds);
+  if (const std::optional<Found> fault = FaultOf(downtime, causes)) ShowCauses(service, scope, {*fault}, out);
+}
