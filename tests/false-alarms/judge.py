@@ -19,6 +19,7 @@ class Expected:
     says: str = ""  # Text that the annotations of an expected alert must contain.
     up: Union[int, None, str] = ANY  # ha_service_up at the end: 1, 0, or None for unknown.
     served: bool = True  # Whether the client, if there is one, is served at the end.
+    is_cache: bool = False  # Its data is not meant to last, so it may vanish without an alert.
     follows: str = ""  # The steps that the operator of Scene.obey must have carried out. Any other step is wrong.
 
 
@@ -60,6 +61,14 @@ class Obedience:
     lost_seconds: float = 0  # Of confirmed writes.
 
 
+@dataclass(frozen=True)
+class Downtime:
+    """The client's outages in the last ten minutes."""
+    ratio: float = 0
+    outages: int = 0
+    longest_ratio: float = 0  # That of the longest outage.
+
+
 @dataclass
 class Seen:
     alerts: list[Alert] = field(default_factory=list)  # Those that are pending or firing.
@@ -73,6 +82,12 @@ class Seen:
     restarted: Optional[Status] = None  # Of an exporter that was killed before the fault, and has returned with its state.
     newcomer: Optional[Status] = None  # Of an exporter that started during the fault, without state.
     obedience: Obedience = field(default_factory=Obedience)
+    declared: set[str] = field(default_factory=set)  # The alerts of the causes above a note.
+    declared_lately: set[str] = field(default_factory=set)  # The same for the last eight minutes.
+    status_text: str = ""
+    reported_downtime_ratio: float = 0  # The exporter's highest share.
+    downtime: Optional[Downtime] = None  # It is None without a client.
+    data_has_vanished: bool = False
 
 
 def harm_of_advice(steps: set[str], obedience: Obedience) -> list[str]:

@@ -3,7 +3,7 @@
 import threading
 import unittest
 
-from judge import Alert, Expected, Obedience, Seen, Status, faults
+from judge import Alert, Downtime, Expected, Obedience, Seen, Status, faults
 from obedient import Operator, RiskyStep
 from properties import violations
 
@@ -92,6 +92,33 @@ class Properties(unittest.TestCase):
         self.assertEqual(violations("any", Seen([PENDING], status=Status("down"), newcomer=Status("unknown"))), [])
         self.assertEqual(violations("any", Seen([PENDING], status=Status("down"), newcomer=Status())),
                          ["OVERLOOKS: down, but good after a first start"])
+
+
+class Floors(unittest.TestCase):
+    DEFECT = Status("warn", "defect")
+
+    def test_a_cause_needs_its_own_alert(self):
+        ticket = Alert("RedisNeedsAttention", "P2", is_firing=False)
+        self.assertIn("SILENT CAUSE: Late", violations("x", Seen(status=self.DEFECT, declared={"Late"})))
+        self.assertEqual(violations("x", Seen([ticket], status=self.DEFECT, declared={"Late"})), ["ONLY THE TICKET REPORTS: Late"])
+        self.assertEqual(violations("x", Seen([WARNING], status=self.DEFECT, declared={"Late"})), [])
+        self.assertEqual(violations("x", Seen([ticket], status=self.DEFECT, declared={ticket.name})), [])
+
+    def test_what_is_often_down_pages_with_its_share(self):
+        often, page, down = Downtime(0.4, 5, 0.08), Alert("RedisOftenDown", "P0", is_firing=True), Status("down", "outage")
+        self.assertEqual(violations("x", Seen(downtime=often)), ["OFTEN DOWN: 40%, but no page", "WRONG SHARE: 0%, not 40%"])
+        self.assertEqual(violations("x", Seen([page], status=down, downtime=often, reported_downtime_ratio=0.38)), [])
+        self.assertEqual(violations("x", Seen([page], status=down, downtime=Downtime(0.4, 1, 0.4))), ["NOT OFTEN DOWN: RedisOftenDown"])
+        self.assertEqual(violations("x", Seen(downtime=Downtime(0.4, 6, 0.35))), [])
+
+    def test_clients_are_not_called_unaffected_beside_outages(self):
+        seen = Seen([WARNING], status=self.DEFECT, status_text="Its clients are not affected.", reported_downtime_ratio=0.1)
+        self.assertEqual(violations("x", seen), ["NOT AFFECTED, BESIDE OUTAGES"])
+
+    def test_only_the_data_of_a_cache_may_vanish_quietly(self):
+        self.assertEqual(violations("x", Seen(data_has_vanished=True)), ["VANISHED DATA IS NOT REPORTED"])
+        self.assertEqual(violations("x", Seen(data_has_vanished=True), is_cache=True), [])
+        self.assertEqual(violations("x", Seen([WARNING], status=self.DEFECT, data_has_vanished=True)), [])
 
 
 if __name__ == "__main__":

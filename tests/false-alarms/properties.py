@@ -3,6 +3,7 @@
 Agreement: the status and the alerts have the same level.
 Memory: an exporter that restarts with its state reaches the judgement of one that kept running. One without state may know
 less, but does not call a faulty service healthy.
+Floors: a fault on the status page raises an alert, what is often down is down, and vanished data is reported.
 """
 import re
 
@@ -41,6 +42,12 @@ FIRST_START_EXCEPTIONS: dict[str, str] = {
 }
 
 
+# Set-ups in which a cause is reported only by its exporter's ticket, because its own alert stays quiet.
+FALLBACK_EXCEPTIONS: dict[str, str] = {}
+# The client's measurements differ a little from the exporter's, so neither verdict is demanded near a limit.
+SURELY_OFTEN_RATIO, SURELY_SEVERAL_OUTAGES, SURELY_FEW_OUTAGES = 0.3, 5, 2
+
+
 def disagreements(seen: Seen) -> list[str]:
     """A pending alert counts as one that fires. One that only keeps firing after its condition has ended is ignored."""
     status = seen.status
@@ -70,8 +77,43 @@ def overlooks_fault(newcomer: Status, status: Status) -> bool:
     return newcomer.grade == "good" and status.grade in ("warn", "down")
 
 
-def violations(setup: str, seen: Seen) -> list[str]:
+def unreported_faults(setup: str, seen: Seen) -> list[str]:
+    """The ticket for silent causes is for faults that no set-up has. Here it would hide a broken rule, or be a false alarm."""
+    active = {alert.name for alert in seen.alerts if not alert.is_ending}
+    tickets = {name for name in active if name.endswith("NeedsAttention")}
+    if setup in AGREEMENT_EXCEPTIONS or not seen.declared:
+        return []
+    if not active:
+        return ["SILENT CAUSE: " + " ".join(sorted(seen.declared))]
+    may_alternate = bool(seen.declared_lately - seen.declared)
+    if tickets - seen.declared and not may_alternate and setup not in FALLBACK_EXCEPTIONS:
+        return ["ONLY THE TICKET REPORTS: " + " ".join(sorted(seen.declared - active))]
+    return []
+
+
+def misjudged_downtime(seen: Seen) -> list[str]:
+    found = []
+    if seen.reported_downtime_ratio > 0.05 and seen.status.grade != "good" and "not affected" in seen.status_text:
+        found.append("NOT AFFECTED, BESIDE OUTAGES")
+    if client := seen.downtime:
+        is_often = client.outages >= SURELY_SEVERAL_OUTAGES and client.ratio - client.longest_ratio >= SURELY_OFTEN_RATIO
+        if is_often and not any(alert.pages for alert in seen.alerts):
+            found.append(f"OFTEN DOWN: {client.ratio:.0%}, but no page")
+        if is_often and abs(seen.reported_downtime_ratio - client.ratio) > 0.15:
+            found.append(f"WRONG SHARE: {seen.reported_downtime_ratio:.0%}, not {client.ratio:.0%}")
+        if client.outages <= SURELY_FEW_OUTAGES:
+            found += [f"NOT OFTEN DOWN: {alert.name}" for alert in seen.alerts if re.fullmatch(r".+OftenDown", alert.name)]
+    return found
+
+
+def unreported_loss(seen: Seen, is_cache: bool) -> list[str]:
+    is_reported = seen.status.grade != "good" and any(alert.pages or alert.priority == "P2" for alert in seen.alerts)
+    return ["VANISHED DATA IS NOT REPORTED"] if seen.data_has_vanished and not is_cache and not is_reported else []
+
+
+def violations(setup: str, seen: Seen, is_cache: bool = False) -> list[str]:
     found = [] if setup in AGREEMENT_EXCEPTIONS else disagreements(seen)
+    found += unreported_faults(setup, seen) + misjudged_downtime(seen) + unreported_loss(seen, is_cache)
     if seen.restarted and seen.restarted != seen.status and setup not in RESTART_EXCEPTIONS:
         found.append(f"FORGETS: {seen.status}, but {seen.restarted} after a restart")
     if seen.newcomer and overlooks_fault(seen.newcomer, seen.status) and setup not in FIRST_START_EXCEPTIONS:

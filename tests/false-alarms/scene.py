@@ -25,6 +25,8 @@ SERVICES = {"postgres-ha": {"service": "postgres"}, "redis-sentinel": {"service"
             "pihole": {"service": "dns", "scope": "all"}, "site-probe": {"service": "site", "scope": "all"},
             "backup-status": {"service": "backup"}}
 CLIENT_WINDOW_SECONDS = 10
+DOWNTIME_WINDOW_SECONDS = 600
+SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
 LONGEST_FOR_SECONDS = 1800
 SLOWEST_RULES_SECONDS = 65  # It spans an evaluation of every group.
@@ -47,6 +49,13 @@ def sees_service_up(exporter: Exporter) -> bool:
     return page.get("ha_service_up", **SERVICES[exporter.kind]) == 1
 
 
+def downtime_of(client: Client) -> judge.Downtime:
+    taken = client.taken()
+    since = max(time.monotonic() - DOWNTIME_WINDOW_SECONDS, taken[0].end if taken else time.monotonic())
+    ratios = [gap / DOWNTIME_WINDOW_SECONDS for gap in client.gaps(since) if gap >= SHORTEST_OUTAGE_SECONDS]
+    return judge.Downtime(sum(ratios), len(ratios), max(ratios, default=0))
+
+
 class Scene:
     def __init__(self, network: Network, checks_memory: bool = False) -> None:
         self.checks_memory = checks_memory
@@ -56,6 +65,8 @@ class Scene:
         self.observer = network.observer
         self.client: Optional[Client] = None  # A set-up may also set it after the fault.
         self.operator: Optional[Operator] = None
+        # By default, data has vanished if a client that is served no longer finds its first write.
+        self.data_has_vanished: Optional[Callable[[], bool]] = None
 
     def __getitem__(self, name: str) -> Machine:
         return self.network.machines[name]
@@ -135,7 +146,13 @@ class Scene:
         seen = judge.Seen(self.alerts(), {series["metric"]["alertname"] for series in paged},
                           {labels["cause"] for labels, _ in page.all("ha_cause_info")}, min(states, default=None))
         seen.status = status_of(self.exporter)
-        seen.would_survive = all(report["next"]["survival"] in ("yes", "not_judged") for report in reports_of(self.exporter))
+        reports = reports_of(self.exporter)
+        seen.would_survive = all(report["next"]["survival"] in ("yes", "not_judged") for report in reports)
+        seen.status_text = json.dumps([report["now"] for report in reports])
+        seen.declared = {labels["cause_alert"] for labels, _ in page.all("ha_cause_level_info") if labels["cause_level"] != "note"}
+        lately = self.prometheus.query('last_over_time(ha_cause_level_info{cause_level!="note"}[8m])')
+        seen.declared_lately = {series["metric"]["cause_alert"] for series in lately}
+        seen.reported_downtime_ratio = max((value for _, value in page.all("ha_downtime_ratio")), default=0)
         if self.newcomer:
             seen.restarted, seen.newcomer = status_of(self.restarted), status_of(self.newcomer)
         if self.client:
@@ -144,6 +161,11 @@ class Scene:
             hangs = self.client.gaps(since)[-1] > CLIENT_WINDOW_SECONDS / 2
             seen.served = not hangs and self.client.successes(since) > 9 * self.client.failures(since)
             seen.client_error = self.client.last_error or "it hangs"
+            seen.downtime = downtime_of(self.client)
+        if self.data_has_vanished:
+            seen.data_has_vanished = self.data_has_vanished()
+        elif seen.served:
+            seen.data_has_vanished = self.client.has_lost_first_write()
         if self.operator:
             seen.obedience = self.operator.result
             if count_lost := self._lost_writes or seen.served and self.client.lost_writes:
@@ -222,7 +244,7 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         predates_scrape = now < began + SLOWEST_RULES_SECONDS and any(each.name.endswith("NoExporter") for each in seen.alerts)
         due = min(end, right_since + QUICK_HOLD_SECONDS) if ends_early else end
         # The rules and the further exporters follow the status with a delay.
-        is_settling = is_right and properties.violations(name, seen) and now < due + SLOWEST_RULES_SECONDS
+        is_settling = is_right and properties.violations(name, seen, chosen.expected.is_cache) and now < due + SLOWEST_RULES_SECONDS
         if now >= due and not (awaits_firing or predates_scrape or is_settling):
             break
         time.sleep(4 if ends_early or now >= end else end - now)

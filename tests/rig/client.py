@@ -90,6 +90,15 @@ class Client:
         numbers = {attempt.number for attempt in self.taken()}
         return len(numbers.difference(self._stored()))
 
+    def has_lost_first_write(self) -> bool:
+        """A failover loses only the newest writes. A service that cannot be read now has lost nothing yet."""
+        if self._stored is None or not (taken := self.taken()):
+            return False
+        try:
+            return taken[0].number not in self._stored()
+        except Exception:
+            return False
+
     def _attempt(self, number: int) -> None:
         begin = time.monotonic()
         error = None
