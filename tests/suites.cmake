@@ -104,6 +104,9 @@ checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelc
 checks(month_delayed all_rules COMMAND ${idle} ${tests}/month/rules --delayed 1 2 3)
 checks(month_mistakes all_rules COMMAND ${idle} ${tests}/month/rules --mistakes)
 
+# They read the programs' catalogues of causes.
+set_property(TEST alerts alerts_all alerts_and_metrics alerts_and_causes PROPERTY ENVIRONMENT BUILD_DIR=${PROJECT_BINARY_DIR})
+
 # What has a subject of its own.
 checks(dashboards dashboards tests/dashboards tests/golden COMMAND ${tests}/dashboards/run)
 checks(dashboards_all_versions release COMMAND ${idle} ${tests}/dashboards/run --all-versions)

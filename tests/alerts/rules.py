@@ -1,4 +1,4 @@
-"""What these scripts share: the rules, their tests, and what a PromQL expression names."""
+"""What these scripts share: the rules, their tests, the programs' causes, and what a PromQL expression names."""
 import functools
 import json
 import os
@@ -14,6 +14,8 @@ ROOT = HERE.parent.parent
 ALERTS = ROOT / "alerts"
 ADDRESSES = HERE / "addresses.rules"
 ANNOTATIONS = HERE / "annotations.yml"
+BUILD = pathlib.Path(os.environ.get("BUILD_DIR", ROOT / "build-test")).resolve()
+EXPORTERS = ("postgres-ha", "redis-sentinel", "pihole", "site-probe", "backup-status")
 
 # For promtool, whose small heap is otherwise collected so often that it takes a quarter of the time.
 FAST_GO = os.environ | {"GOGC": "800"}
@@ -33,6 +35,16 @@ def groups_in(text):
 def rules_of(path):
     """The rules of a file, in order, with the name of their group."""
     return [(group["name"], rule) for group in groups_in(path.read_text()) for rule in group["rules"]]
+
+
+@functools.cache
+def causes_of(exporter: str) -> list[dict[str, str]]:
+    """What the built program prints for --list-causes."""
+    program = BUILD / f"{exporter}-exporter"
+    if not program.exists():
+        raise SystemExit(f"{program} is missing: build it, or set BUILD_DIR to the folder that has it")
+    listed = subprocess.run([program, "--list-causes"], check=True, stdout=subprocess.PIPE, timeout=60)
+    return list(json.loads(listed.stdout))
 
 
 def bare(expression):
