@@ -13,7 +13,8 @@ EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOve
 LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
 
 
-def _unreported_faults(file: RuleFile, name: str, label: str, services: str, self_timed: str, by_name: bool) -> list[Rule]:
+def _unreported_faults(file: RuleFile, name: str, label: str, services: str, self_timed: str, by_name: bool,
+                       excused: str) -> list[Rule]:
     ours = f'component="{file.component}",alertname!="{name}"'
     active = record(
         f"{file.prefix}:active_alerts",
@@ -33,6 +34,7 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, sel
         expr=f"""
             group by (scope) (
               fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
+              {f"unless ({excused})" if excused else ""}
               unless on (scope, cause_alert) {active.name}
               unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
               unless on (scope, cause_alert) (
@@ -48,13 +50,13 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, sel
 
 
 def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "", *,
-                    more_services: str = "", self_timed: str = "", by_name: bool = False) -> list[Rule]:
+                    more_services: str = "", self_timed: str = "", by_name: bool = False, excused: str = "") -> list[Rule]:
     """The exporter's one ticket for the faults that no other alert reports.
 
     label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
     never_covered: a pattern for the causes that have nothing to do with those alerts. more_services: further values of the
     causes' label `service`. self_timed: alerts that wait for an objective in their condition, and so are never pending.
-    by_name: the label of a cause's own alert need not be the cause's scope."""
+    by_name: the label of a cause's own alert need not be the cause's scope. excused: the causes that need no alert now."""
     name = f"{begin}NeedsAttention"
     services = "|".join(filter(None, (file.services, more_services)))
     faults = "ha_cause_level_info{service=~'%s',cause_level!='note'%s}"
@@ -80,7 +82,7 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
             {firing(f'alertname=~"{covered_by}"')}
             unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
             unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
-    return [alternating, *_unreported_faults(file, name, label, services, self_timed, by_name), alert(
+    return [alternating, *_unreported_faults(file, name, label, services, self_timed, by_name, excused), alert(
         name, P2, for_="10m",
         expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
         summary=f"""
@@ -106,10 +108,12 @@ def failing_again(file: RuleFile, more_services: str = "") -> list[Rule]:
             unless on (service, scope) (fresh(ha_downtime_ratio{services}) unless ha_since_last_failure_seconds)""")]
 
 
-def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins: str = "") -> str:
-    """The share of downtime by scope, where the exporters report a cause for the alert `name`, which must keep that label.
+def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins: str = "", continues: str = "") -> str:
+    """The share of downtime by scope, where the exporters report a cause for the alert `name`.
 
-    begins: a further condition for the beginning of the alert, with the labels `service` and `scope`."""
+    begins: a further condition for the beginning of the alert, with the labels `service` and `scope`.
+    continues: the scopes in which the alert has begun, if it lacks that label or has a `for`."""
+    begun = continues or f'ALERTS{{alertname="{name}",component="{file.component}",alertstate="firing"}}'
     services = "|".join(filter(None, (file.services, more_services)))
     further = f"and on (service, scope) ({begins})" if begins else ""
     return f"""
@@ -119,7 +123,7 @@ def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins:
             and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})
           and on (scope) (
             {file.prefix}:failing_again {further}
-            or ALERTS{{alertname="{name}",component="{file.component}",alertstate="firing"}}))"""
+            or {begun}))"""
 
 
 def share_and_causes(file: RuleFile, name: str) -> str:
@@ -129,9 +133,10 @@ def share_and_causes(file: RuleFile, name: str) -> str:
         | sortByLabel "is" }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
 
 
-def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "") -> Alert:
+def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
+               begins: str = "") -> Alert:
     """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text."""
-    share = repeated_outages(file, name)
+    share = repeated_outages(file, name, begins=begins)
     return alert(
         name, priority,
         expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
@@ -142,12 +147,12 @@ def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, s
         dashboard=FAILOVER, of="scope" if label else "", covered_by=covered_by)
 
 
-def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject: str = "") -> Alert:
+def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject: str = "", begins: str = "") -> Alert:
     """covered_by: the pages on the same outages."""
     name = "ServiceFailsOften"
     return alert(
         name, P2,
-        expr=f'label_replace({repeated_outages(file, name)}, "{label}", "$1", "scope", "(.+)")',
+        expr=f'label_replace({repeated_outages(file, name, begins=begins)}, "{label}", "$1", "scope", "(.+)")',
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
         description="""
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
