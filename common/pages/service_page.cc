@@ -74,7 +74,7 @@ void DoubtForecastsDuringOutage(Report& report) {
   if (report.now.grade != Grade::kDown) return;
   for (Forecast& forecast : report.forecasts) {
     forecast.after = After::kUnknown;
-    forecast.why = "It is down already, and its recovery may be delayed.";
+    forecast.why = "It is down already or keeps failing, and its recovery may be delayed.";
   }
 }
 

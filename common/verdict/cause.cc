@@ -29,6 +29,10 @@ std::vector<const Cause*>& DefinedCauses() {
 
 FaultLevel LevelOf(const Found& found) { return found.fault().level; }
 
+bool IsPresentOutage(const Found& found) {
+  return LevelOf(found) == FaultLevel::kOutage && !found.fault().alert.ends_with("OftenDown");
+}
+
 std::string InWords(const Found& found) {
   return (found.who.empty() ? Capitalised(found.WithDetail()) : found.who + ": " + found.WithDetail()) + ".";
 }
@@ -73,6 +77,8 @@ ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vec
 
   const Grade grade = GradeOf(works, WorstLevel(faults));
   ReportCard card{grade, CardTitle(what, works, grade), std::move(lead), {}, ""};
+  if (grade == Grade::kDown && works.IsYes() && std::ranges::none_of(faults, IsPresentOutage))
+    card.title = what + " is down again and again";
   for (const Found& fault : faults) card.rows.emplace_back("Why", InWords(fault));
   if (faults.empty() && works.IsNo()) card.rows.emplace_back("Why", "The cause is unknown.");
   const auto advised = std::ranges::find_if(faults, [](const Found& fault) { return !fault.cause->do_now.empty(); });

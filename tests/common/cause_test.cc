@@ -85,6 +85,13 @@ TEST(Cause, AnOutageComesFirstAndMakesTheCardRedAlthoughTheExporterIsServed) {
   EXPECT_EQ(card.runbook, "Blocked");
 }
 
+const Cause kRecurring{"often_down", "it fails again and again", "", "PostgresOftenDown", FaultLevel::kOutage};
+
+TEST(Cause, BetweenTwoOutagesTheTitleDoesNotClaimAPresentOne) {
+  EXPECT_EQ(CardOf("Cluster a", true, "", {{&kRecurring}}, "NoLeader").title, "Cluster a is down again and again");
+  EXPECT_EQ(CardOf("Cluster a", false, "", {{&kRecurring}}, "NoLeader").title, "Cluster a is down");
+}
+
 TEST(Cause, TheSeriesCarryLevelAndAlert) {
   Samples samples;
   ShowCauses("postgres", "a", {{&kUntuned}, {&kOdd}, {&kLocked}}, samples);
