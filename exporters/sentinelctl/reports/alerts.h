@@ -47,8 +47,8 @@ void MergeDuplicateAlerts(std::vector<Alert>& alerts);
 // Runs a query at the time when the alert began to fire.
 using QueryAt = std::function<std::vector<Series>(const std::string&)>;
 
-// Returns a text for each series that explains the alert, such as a cause.
-std::vector<std::string> FindingsOf(const Alert& alert, const QueryAt& query);
+// Returns a text for each series that explains the alert, such as a cause. `summary` is its rule's template.
+std::vector<std::string> FindingsOf(const Alert& alert, std::string_view summary, const QueryAt& query);
 
 // Words an alert, given the template of its rule's summary and its value. Returns "" if that yields no text.
 std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/text/json_writer.h"
 #include "exporters/sentinelctl/reports/alerts.h"
 #include "exporters/sentinelctl/reports/placeholders.h"
 
@@ -16,51 +17,8 @@ struct Finding {
   std::set<std::string_view> alerts;  // Those that it explains.
 };
 
+// Facts other than causes.
 const Finding kFindings[] = {
-    {"ha_cause_info{}",
-     "{{$labels.is}}",
-     {"PiholeApiDead",
-      "PiholeBlockingUnknown",
-      "PiholeConfigDrift",
-      "PiholeDegraded",
-      "PiholeDnsEngineFailed",
-      "PiholeDown",
-      "PiholeFilteringBroken",
-      "PiholeNobodyLooking",
-      "PiholeUpstreamDead",
-      "PostgresClientsBlocked",
-      "PostgresConnectionsNearLimit",
-      "PostgresDcsWithoutQuorum",
-      "PostgresDetailsHidden",
-      "PostgresFailover",
-      "PostgresHungPostmaster",
-      "PostgresNoFailoverCandidate",
-      "PostgresNoLeader",
-      "PostgresNobodyLooking",
-      "PostgresPromoteByHand",
-      "PostgresReplicationLag",
-      "PostgresSessionsRefused",
-      "PostgresSiteNotMonitored",
-      "PostgresSplitBrain",
-      "PostgresStandbyMissing",
-      "PostgresWriteRouteDown",
-      "RedisFailoverNotPossible",
-      "RedisNoMaster",
-      "RedisSentinelsDisagree",
-      "SiteAddressDown",
-      "SiteClientsNotServed",
-      "SiteDown",
-      "SiteNobodyLooking",
-      "SiteRequestsFail",
-      "SiteResolverDown",
-      "SiteStandbyNotReady",
-      "SiteUnreachable",
-      "SitesDown"}},
-    {R"(ha_cause_level_info{cause_level!="note"})",
-     "{{$labels.is}}",
-     {"BackupNeedsAttention", "PiholeNeedsAttention", "PostgresNeedsAttention", "PostgresStandbyMissing",
-      "RedisNeedsAttention", "SiteNeedsAttention", "PiholesOftenDown", "PostgresOftenDown", "RedisOftenDown",
-      "SiteOftenDown", "ServiceFailsOften"}},
     {"backup_last_run_exit_code{} > 0", "exit status {{$value}}", {"BackupFailed"}},
     {"backup_newest_file_state{} == 1", "the newest file is {{$labels.state}}", {"BackupFailed"}},
     {"backup_place_state{} == 1", "{{$labels.state}}", {"BackupPlaceUnreadable"}},
@@ -107,22 +65,36 @@ bool Explains(const Series& series, const Alert& alert) {
   return same_service && same_subject && std::all_of(series.labels.begin(), series.labels.end(), agrees);
 }
 
+// Each cause names its alert, so only the rule's summary can tell whether an alert also quotes the causes of others.
+std::string CausesQuery(const Alert& alert, std::string_view summary) {
+  if (summary.find("ha_cause_info") != summary.npos) return "ha_cause_info{}";
+  const bool takes_any_fault = alert.name.ends_with("NeedsAttention");
+  const std::string matcher = takes_any_fault ? R"(cause_level!="note")" : "cause_alert=" + JsonQuote(alert.name);
+  std::string query = "ha_cause_level_info{" + matcher + "}";
+  // The causes of releases before f00b85f7 name no alert.
+  if (summary.find("ha_cause_level_info") != summary.npos)
+    query += " or (ha_cause_info{} unless on (job, instance) ha_cause_level_info{})";
+  return query;
+}
+
 }  // namespace
 
-std::vector<std::string> FindingsOf(const Alert& alert, const QueryAt& query) {
+std::vector<std::string> FindingsOf(const Alert& alert, std::string_view summary, const QueryAt& query) {
   std::vector<std::string> findings;
-  for (const Finding& finding : kFindings) {
-    if (!finding.alerts.contains(alert.name)) continue;
+  const auto add = [&](const std::string& source, std::string_view text) {
     std::set<std::string> texts;  // Several exporters report the same.
-    for (const Series& series : query(std::string(finding.query))) {
+    for (const Series& series : query(source)) {
       if (!Explains(series, alert)) continue;
       const std::string about = series.Label("who").empty() ? SubjectIn(series.labels) : series.Label("who");
       const bool is_named = !about.empty() && about != alert.subject;
-      texts.insert((is_named ? about + ": " : "") + FillPlaceholders(finding.text, series.labels, series.last()).text);
+      texts.insert((is_named ? about + ": " : "") + FillPlaceholders(text, series.labels, series.last()).text);
     }
-    for (const std::string& known : findings) texts.erase(known);  // Two metrics have the causes.
+    for (const std::string& known : findings) texts.erase(known);  // Two metrics have the causes of a check.
     findings.insert(findings.end(), texts.begin(), texts.end());
-  }
+  };
+  add(CausesQuery(alert, summary), "{{$labels.is}}");
+  for (const Finding& finding : kFindings)
+    if (finding.alerts.contains(alert.name)) add(std::string(finding.query), finding.text);
   findings.resize(std::min(findings.size(), kMaxFindings));
   return findings;
 }

@@ -81,7 +81,7 @@ std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
   if (main.empty()) {
     const auto most_urgent = std::min_element(incident.pages.begin(), incident.pages.end(),
                                               [](auto& a, auto& b) { return a.priority < b.priority; });
-    return AlertText(*most_urgent) + UtcText(incident.Begin(), ", %-d %B %Y");
+    return AlertTextWithoutFindings(*most_urgent) + UtcText(incident.Begin(), ", %-d %B %Y");
   }
   const Outage& outage = main.front();
   const std::string date = UtcText(outage.start, " on %-d %B %Y");

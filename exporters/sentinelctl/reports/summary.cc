@@ -160,7 +160,8 @@ std::string Headline(const Alert& alert, std::string_view summary, std::optional
 std::string SummaryOf(const Alert& alert, std::string_view summary, std::optional<double> value, const QueryAt& query) {
   const std::string headline = Headline(alert, summary, value);
   if (headline.empty()) return "";
-  const std::vector<std::string> findings = FindingsOf(alert, query);
+  std::vector<std::string> findings = FindingsOf(alert, summary, query);
+  std::erase_if(findings, [&](const std::string& finding) { return headline.ends_with(": " + finding); });
   return findings.empty() ? headline : headline + kBeforeFindings + Join(findings, "; ");
 }
 

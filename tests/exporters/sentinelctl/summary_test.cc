@@ -12,16 +12,27 @@
 
 namespace sentinelctl::summary_test {
 
+// Whether Prometheus would return the cause for a query of FindingsOf(). A cause of an older release has no level.
+bool Selects(const std::string& query, const Series& cause) {
+  if (query == "ha_cause_info{}") return true;
+  if (!cause.labels.contains("cause_level")) return query.find("ha_cause_info{} unless") != query.npos;
+  if (query.starts_with(R"(ha_cause_level_info{cause_level!="note"})")) return cause.Label("cause_level") != "note";
+  return query.starts_with("ha_cause_level_info{cause_alert=\"" + cause.Label("cause_alert") + "\"}");
+}
+
 std::string Worded(const std::string& name, const Labels& labels, std::string_view summary,
                    std::optional<double> value = {}, const std::vector<Series>& found = {}) {
   const Alert alert{.name = name, .priority = "P1", .subject = SubjectIn(labels), .labels = labels};
   return SummaryOf(alert, summary, value, [&](const std::string& query) {
-    return query.starts_with("ha_cause_info") ? found : std::vector<Series>();
+    std::vector<Series> selected = found;
+    std::erase_if(selected, [&](const Series& cause) { return !Selects(query, cause); });
+    return selected;
   });
 }
 
 Series Cause(Labels labels) {
   labels.insert({{"service", "postgres"}, {"scope", "orders"}, {"env", "prod"}, {"site", "home"}});
+  labels.insert({{"cause_level", "outage"}, {"cause_alert", "PostgresNoLeader"}});
   return {std::move(labels), {{0, 1}}};
 }
 
@@ -81,14 +92,39 @@ TEST(Summary, ListsTheCausesOfItsOwnServiceOnce) {
             "orders: no writable member; at that time: etcd is silent; pg1: its disk is full");
   EXPECT_EQ(Worded("PostgresNoLeader", of, "no sales", 65, causes),
             "no sales; at that time: etcd is silent; pg1: its disk is full");
-  EXPECT_EQ(Worded("PostgresFailoverPaused", of, "{{ range query \"ha_cause_info\" }}", 65, causes),
-            "orders: Patroni is paused");
+  EXPECT_EQ(Worded("PostgresFailoverPaused", of, "{{ if }}", 65, causes), "orders: Patroni is paused");
+}
+
+TEST(Summary, QuotesTheCausesThatNameTheAlert) {
+  const Labels of = {{"scope", "orders"}, {"component", "postgres"}};
+  const std::vector<Series> causes = {
+      Cause({{"who", "pg2"}, {"is", "it lags"}, {"cause_level", "defect"}, {"cause_alert", "PostgresNewAlert"}}),
+      Cause({{"is", "Patroni is paused"}, {"cause_level", "defect"}, {"cause_alert", "PostgresFailoverPaused"}}),
+      Cause({{"is", "pg1 was demoted"}, {"cause_level", "note"}, {"cause_alert", ""}})};
+  EXPECT_EQ(Worded("PostgresNewAlert", of, "late", {}, causes), "late; at that time: pg2: it lags");
+  EXPECT_EQ(Worded("PostgresFailoverPaused", of, "{{ if }}", {}, causes), "orders: Patroni is paused");
+  EXPECT_EQ(Worded("PostgresNeedsAttention", of, "{{ if }}", {}, causes),
+            "orders: needs attention; at that time: Patroni is paused; pg2: it lags");
+  EXPECT_EQ(Worded("PostgresNewAlert", of, "late{{ range query \"ha_cause_info\" }}", {}, causes),
+            "late; at that time: Patroni is paused; pg1 was demoted; pg2: it lags");
+}
+
+TEST(Summary, QuotesAllCausesOfAnExporterThatNamesNoAlerts) {
+  Series cause = Cause({{"is", "it lags"}});
+  cause.labels.erase("cause_level");
+  const Labels of = {{"scope", "orders"}};
+  EXPECT_EQ(Worded("PostgresNewAlert", of, "late{{ range query \"ha_cause_level_info\" }}", {}, {cause}),
+            "late; at that time: it lags");
+  EXPECT_EQ(Worded("PostgresNewAlert", of, "late", {}, {cause}), "late");
 }
 
 TEST(Summary, ListsACauseOnceIfTwoMetricsHaveIt) {
-  const Alert alert{.name = "PostgresStandbyMissing", .priority = "P2", .subject = "orders"};
-  const auto query = [](const std::string&) { return std::vector{Cause({{"who", "pg1"}, {"is", "it lags"}})}; };
-  EXPECT_THAT(FindingsOf(alert, query), testing::ElementsAre("pg1: it lags"));
+  const Alert alert{.name = "SiteCheckDown", .priority = "P1", .subject = "orders"};
+  const auto query = [](const std::string& text) {
+    const char* label = text.starts_with("site_check_cause_info") ? "check" : "who";
+    return std::vector{Cause({{label, "api"}, {"is", "it lags"}})};
+  };
+  EXPECT_THAT(FindingsOf(alert, "", query), testing::ElementsAre("api: it lags"));
 }
 
 TEST(Summary, ListsAtMostTwentyFindings) {
@@ -141,11 +177,12 @@ TEST(Summary, AReportReadsTheSameFindingsAsTheNotification) {
   const auto shipped = ShippedSummaries();
   std::map<std::string, std::set<std::string>> readers;  // The alerts for which a report reads each metric.
   for (const auto& rule : shipped)
-    FindingsOf({.name = rule.first, .priority = "P1", .subject = ""}, [&](const std::string& query) {
+    FindingsOf({.name = rule.first, .priority = "P1", .subject = ""}, rule.second, [&](const std::string& query) {
       readers[query.substr(0, query.find('{'))].insert(rule.first);
       return std::vector<Series>();
     });
-  EXPECT_TRUE(readers.contains("ha_cause_info"));
+  EXPECT_TRUE(readers.contains("site_check_cause_info"));
+  readers.erase("ha_cause_level_info");  // Every other alert gets its own causes.
   for (const auto& [metric, alerts] : readers)
     for (const auto& [name, summary] : shipped)
       EXPECT_EQ(alerts.contains(name), summary.find(metric) != summary.npos) << name << ", " << metric;
