@@ -63,6 +63,38 @@ absl::Status FollowAlerts(const Prometheus& prometheus, const std::string& query
   return absl::OkStatus();
 }
 
+std::vector<Alert> OwnAlertsIn(const Prometheus& prometheus, const std::vector<Series>& firing, double step) {
+  std::vector<Alert> alerts;
+  for (const Series& series : firing)
+    if (prometheus.own_targets().IsOwnAlert(series.labels)) AddFiringPeriods(series, step, alerts);
+  return alerts;
+}
+
+// Completes the alerts that `query` found between `from` and `to`.
+absl::StatusOr<std::vector<Alert>> WithEnds(const Prometheus& prometheus, const std::string& query, double from,
+                                            double to, double now, std::vector<Alert> alerts) {
+  const absl::Status followed = FollowAlerts(prometheus, query, to, StepFor(to - from), now, alerts);
+  if (!followed.ok()) return followed;
+  for (Alert& alert : alerts) {
+    alert.ongoing = alert.end >= now - 2 * StepFor(now - from);
+    alert.end = std::min(alert.end, now);
+  }
+  return alerts;
+}
+
+std::string FiringQuery(const std::string& matchers) { return "ALERTS{alertstate=\"firing\"," + matchers + "}"; }
+
+// Several exporters have a rule of the same name, each with an expression of its own.
+const Rule* RuleOf(const Alert& alert, const std::vector<Rule>& rules) {
+  const Rule* found = nullptr;
+  for (const Rule& rule : rules) {
+    if (rule.name != alert.name || !HasSuiteLabels(rule.name, rule.labels)) continue;
+    if (LabelOf(rule.labels, "component") == LabelOf(alert.labels, "component")) return &rule;
+    if (found == nullptr) found = &rule;
+  }
+  return found;
+}
+
 std::optional<double> ValueOfAlert(const Prometheus& prometheus, const Rule& rule, const Alert& alert) {
   if (rule.summary.find("$value") == std::string::npos) return std::nullopt;
   const auto result = prometheus.RuleQueryAt(alert.begin, rule.query);
@@ -83,31 +115,29 @@ std::string SubjectIn(const Labels& labels) {
 
 absl::StatusOr<std::vector<Alert>> AlertsBetween(const Prometheus& prometheus, double from, double to, double now,
                                                  const std::string& matchers) {
-  const std::string query = "ALERTS{alertstate=\"firing\"," + matchers + "}";
+  const std::string query = FiringQuery(matchers);
   const double step = StepFor(to - from);
   const auto firing = prometheus.Between(from, to, step, query);
   if (!firing.ok()) return firing.status();
-  std::vector<Alert> alerts;
-  for (const Series& series : *firing)
-    if (prometheus.own_targets().IsOwnAlert(series.labels)) AddFiringPeriods(series, step, alerts);
+  std::vector<Alert> alerts = OwnAlertsIn(prometheus, *firing, step);
   std::erase_if(alerts, [&](auto& alert) { return alert.begin < from + step; });  // It began before the range.
-  if (const absl::Status status = FollowAlerts(prometheus, query, to, step, now, alerts); !status.ok()) return status;
-  for (Alert& alert : alerts) {
-    alert.ongoing = alert.end >= now - 2 * StepFor(now - from);
-    alert.end = std::min(alert.end, now);
-  }
-  return alerts;
+  return WithEnds(prometheus, query, from, to, now, std::move(alerts));
+}
+
+absl::StatusOr<std::vector<Alert>> AlertsFiringAt(const Prometheus& prometheus, double time, double now,
+                                                  const std::string& matchers) {
+  const std::string query = FiringQuery(matchers);
+  const auto firing = prometheus.At(time, query);
+  if (!firing.ok()) return firing.status();
+  return WithEnds(prometheus, query, time, time, now, OwnAlertsIn(prometheus, *firing, StepFor(0)));
 }
 
 void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts) {
   const auto rules = prometheus.Rules();
   if (!rules.ok()) return;
   for (Alert& alert : alerts) {
-    const auto is_its_rule = [&](const Rule& one) {
-      return one.name == alert.name && HasSuiteLabels(one.name, one.labels);
-    };
-    const auto rule = std::find_if(rules->begin(), rules->end(), is_its_rule);
-    if (rule == rules->end()) continue;
+    const Rule* rule = RuleOf(alert, *rules);
+    if (rule == nullptr) continue;
     const QueryAt query = [&](const std::string& text) {
       return prometheus.At(alert.begin, text).value_or(std::vector<Series>());
     };

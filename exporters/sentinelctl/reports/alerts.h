@@ -27,6 +27,13 @@ struct Alert {
 // In a summary, this comes between the alert's own sentence and the findings from the time when it began.
 inline constexpr char kBeforeFindings[] = "; at that time: ";
 
+// A pattern for the names of the alerts on outages that keep recurring. They also fire between two outages.
+inline constexpr char kRepeatedOutageAlerts[] = ".+OftenDown|ServiceFailsOften";
+
+inline bool ReportsRepeatedOutages(const Alert& alert) {
+  return alert.name.ends_with("OftenDown") || alert.name == "ServiceFailsOften";
+}
+
 // Returns the cluster, site or other thing that an alert or a series concerns, or "" if it names none.
 std::string SubjectIn(const Labels& labels);
 
@@ -37,6 +44,10 @@ inline bool IsUnnamedSite(const std::string& site) { return site == "local" || s
 // `matchers` select among the ALERTS series.
 absl::StatusOr<std::vector<Alert>> AlertsBetween(const Prometheus& prometheus, double from, double to, double now,
                                                  const std::string& matchers);
+
+// Returns the suite's alerts that fired at `time`, which stands for their begin. The rest is as above.
+absl::StatusOr<std::vector<Alert>> AlertsFiringAt(const Prometheus& prometheus, double time, double now,
+                                                  const std::string& matchers);
 
 // Fills in the summaries from the server's rules. A server without rules, such as a remote store, leaves them empty.
 void AddSummaries(const Prometheus& prometheus, std::vector<Alert>& alerts);

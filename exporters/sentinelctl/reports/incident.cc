@@ -18,6 +18,8 @@ constexpr char kPagingAlerts[] = R"(priority=~"P0|P1")";
 // Lost redundancy is an incident only after an hour, so that the restart of one server is none.
 constexpr char kWeakenedAlerts[] = R"(alertname=~".+Weakened")";
 constexpr double kWeakenedSeconds = kHour;
+// Half of a period that has too few minutes for more outages than OutagesBetween() reads.
+constexpr double kCrowdedSeconds = 3 * kHour;
 constexpr char kNoIncident[] = "Prometheus has no record of an incident";
 
 // Returns the start of the hour in which the latest paging alert began.
@@ -189,8 +191,13 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
                                       double now) {
   const auto about = at ? *at : LastEventTime(prometheus, since, now);
   if (!about.ok()) return about.status();
-  const auto [from, to] = IncidentSearchRange(*about, now);
+  auto [from, to] = IncidentSearchRange(*about, now);
   auto outages = OutagesBetween(prometheus, from, to, false);
+  if (absl::IsResourceExhausted(outages.status())) {
+    to = std::min(now, *about + kCrowdedSeconds);
+    from = to - 2 * kCrowdedSeconds;
+    outages = OutagesBetween(prometheus, from, to, false);
+  }
   if (!outages.ok()) return outages.status();
   auto pages = PagesBetween(prometheus, from, to, now);
   if (!pages.ok()) return pages.status();

@@ -44,6 +44,8 @@ struct Incident {
   std::string environment = {};  // Set if Prometheus holds several with services of the same name.
   std::optional<LostSite> lost_site = {};
   std::vector<Outage> behind_link = {};  // Apparent outages that only an exporter beyond a broken link saw.
+  // The alerts on repeated outages of the same services that already fired when it began. They have no summary.
+  std::vector<Alert> repetition = {};
 
   double Begin() const;
   double End() const;

@@ -59,6 +59,25 @@ absl::Status AddAlerts(const Prometheus& prometheus, const std::vector<Outage>& 
   return absl::OkStatus();
 }
 
+// Outages that are minutes apart are separate incidents, but their alert begins only once.
+absl::Status AddRepetition(const Prometheus& prometheus, Incident& incident) {
+  const auto firing = AlertsFiringAt(prometheus, incident.Begin(), incident.reported,
+                                     absl::StrFormat(R"(alertname=~"%s")", kRepeatedOutageAlerts));
+  if (!firing.ok()) return firing.status();
+  for (const Alert& alert : *firing) {
+    const bool is_listed = std::ranges::count(incident.alerts, alert.labels, &Alert::labels) > 0;
+    const bool has_outage = std::ranges::count(incident.outages, alert.subject, &Outage::scope) > 0;
+    if (!is_listed && has_outage && Concerns(alert, incident)) incident.repetition.push_back(alert);
+  }
+  MergeDuplicateAlerts(incident.repetition);
+  return absl::OkStatus();
+}
+
+// Selects the causes that say no more than that outages keep recurring.
+std::string RepetitionCauses() {
+  return absl::StrFormat(R"(ha_cause_level_info{cause_alert=~"%s"})", kRepeatedOutageAlerts);
+}
+
 // This alert keeps firing for minutes after a promotion or an automatic failover. To follow it then would create a
 // second leader.
 absl::Status MarkOutdatedPromotions(const Prometheus& prometheus, Incident& incident) {
@@ -98,15 +117,19 @@ std::vector<std::string> CausesOf(const Outage& outage, const std::vector<Series
 
 // A blocked application and a failed leader may follow each other, and each has its own causes.
 std::string CausesQuery(const Outage& outage, int seconds) {
-  const auto during = [&](const char* series) { return absl::StrFormat("max_over_time(%s[%ds])", series, seconds); };
+  const auto during = [&](const std::string& series) {
+    return absl::StrFormat("max_over_time(%s[%ds])", series, seconds);
+  };
   std::string of_application = during(R"(ha_cause_level_info{cause_alert="PostgresClientsBlocked"})");
   if (outage.service == "postgres_clients") return of_application;
   // Findings about failover candidates and about the ports are consequences, not causes.
   constexpr char kCauses[] =
       R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
       R"(successor_unknown|etcd_not_watched|former_leader_site|.+_port_astray"})";
-  return absl::StrFormat("%s unless ignoring (level, alert) (%s or %s)", during(kCauses), of_application,
-                         during(R"(ha_cause_level_info{cause_level="note"})"));
+  std::string unrelated = of_application + " or " + during(RepetitionCauses());
+  // The cause of a change without an outage is a note.
+  if (outage.was_down) unrelated += " or " + during(R"(ha_cause_level_info{cause_level="note"})");
+  return absl::StrFormat("%s unless ignoring (cause_level, cause_alert) (%s)", during(kCauses), unrelated);
 }
 
 absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
@@ -134,6 +157,9 @@ absl::Status AddUnaffected(const Prometheus& prometheus, Incident& incident) {
   for (const Series& series : *up) names.insert(ServiceName(series.Label("service"), series.Label("scope")));
   // An outage between two scrapes leaves no trace in ha_service_up.
   for (const Outage& outage : incident.outages) names.erase(outage.Name());
+  const auto failing = QueryDuring(prometheus, incident, "max_over_time(" + RepetitionCauses() + "%s)");
+  if (!failing.ok()) return failing.status();
+  for (const Series& series : *failing) names.erase(ServiceName(series.Label("service"), series.Label("scope")));
   // An application that was not blocked may still have lacked its leader.
   for (const Series& series : *up) names.erase(ServiceName("postgres_clients", series.Label("scope")));
   for (const Outage& outage : incident.outages)
@@ -208,8 +234,8 @@ absl::Status AddLinks(const Prometheus& prometheus, Incident& incident) {
 
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident) {
   if (const absl::Status status = AddAlerts(prometheus, all, incident); !status.ok()) return status;
-  for (const auto add : {MarkOutdatedPromotions, AddCauses, AddLostSite, AddUnaffected, AddDnsEvents, AddBackups,
-                         AddRemainingRisks, AddLinks})
+  for (const auto add : {AddRepetition, MarkOutdatedPromotions, AddCauses, AddLostSite, AddUnaffected, AddDnsEvents,
+                         AddBackups, AddRemainingRisks, AddLinks})
     if (const absl::Status status = add(prometheus, incident); !status.ok()) return status;
   return absl::OkStatus();
 }

@@ -103,6 +103,11 @@ std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
          (outage.high_seconds ? InWords(outage.Seconds()) : "at least " + InWords(outage.low_seconds)) + date;
 }
 
+bool OutagesRecur(const Incident& incident) {
+  return !incident.repetition.empty() || std::ranges::any_of(incident.pages, ReportsRepeatedOutages) ||
+         std::ranges::any_of(incident.alerts, ReportsRepeatedOutages);
+}
+
 // Says whether the incident is over.
 Line StateOf(const Incident& incident) {
   if (!incident.monitored_now)
@@ -121,10 +126,12 @@ Line StateOf(const Incident& incident) {
     if (NeedsAction(alert, incident) && std::ranges::count(firing, text) == 0) firing.push_back(text);
   };
   for (const Alert& page : incident.pages) add(page);
-  for (const Alert& alert : incident.alerts)
-    if (alert.priority == "P0" || alert.priority == "P1") add(alert);
+  for (const std::vector<Alert>* alerts : {&incident.alerts, &incident.repetition})
+    for (const Alert& alert : *alerts)
+      if (alert.priority == "P0" || alert.priority == "P1") add(alert);
   if (firing.empty()) return {UtcText(incident.End(), "The incident ended at %T UTC.")};
-  const std::string lead = incident.outages.empty() ? "" : " All services are up again.";
+  const char* up = OutagesRecur(incident) ? " All services are up at the moment." : " All services are up again.";
+  const std::string lead = incident.outages.empty() ? "" : up;
   return {{"The incident is not resolved.", "", true}, lead + " Still firing: " + Join(firing, "; ") + "."};
 }
 
@@ -177,6 +184,8 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
     lines.push_back({AlertText(page) + ". Alert " + page.name + (page.ongoing ? " has fired " : " fired ") +
                      PeriodText(page.begin, page.end, page.ongoing) + ", " + RoundedInWords(page.end - page.begin) +
                      "."});
+  for (const Alert& alert : incident.repetition)
+    lines.push_back({"Outages were recurring before this one: alert " + AlertName(alert) + " already fired."});
   std::set<std::string> part_names;
   std::set<std::string> lost_names;
   for (const Outage& outage : parts) {
@@ -193,13 +202,16 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
   for (const Outage& outage : incident.earlier)
     lines.push_back(
         {outage.Name() + " was already down, " + PeriodText(outage.start, outage.end, outage.ongoing) + "."});
-  if (main.empty())
+  if (main.empty() && OutagesRecur(incident))
+    lines.push_back({"None of these failures was measured as an outage of its own."});
+  else if (main.empty())
     lines.push_back({std::string(incident.earlier.empty() ? "No" : "No other") +
                      (hidden_names.empty() ? " service was down" : " service is known to have been down") +
                      ", and no data loss is known."});
   add_list("Unaffected: ", incident.unaffected);
   add_list("Unknown: ", UnknownFacts(main));
-  if (incident.alerts.empty() && incident.pages.empty()) lines.push_back({"Prometheus has no record of an alert."});
+  if (incident.alerts.empty() && incident.pages.empty() && incident.repetition.empty())
+    lines.push_back({"Prometheus has no record of an alert."});
   return lines;
 }
 
@@ -247,6 +259,10 @@ std::vector<Line> NextSteps(const Incident& incident) {
     if (NeedsAction(alert, incident) && listed.insert(AlertTextWithoutFindings(alert)).second)
       steps.push_back({AlertTextWithoutFindings(alert) + UtcText(alert.begin, " (since %T UTC): follow the "),
                        RunbookLink(incident, "runbook ", alert.name), "."});
+  for (const Alert& alert : incident.repetition)
+    if (alert.ongoing)
+      steps.push_back(
+          {AlertName(alert) + " still fires: follow the ", RunbookLink(incident, "runbook ", alert.name), "."});
   for (const Outage& outage : incident.outages)
     if (const std::string advice = LostWritesAdvice(outage); !advice.empty()) steps.push_back({advice});
   if (const std::string down = OngoingText(incident.earlier); !down.empty())

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_format.h"
+
 #include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
+#include "exporters/sentinelctl/reports/incident.h"
 
 namespace sentinelctl {
 namespace {
@@ -79,6 +82,22 @@ absl::Status AddOutages(const Prometheus& prometheus, Month& month) {
   return absl::OkStatus();
 }
 
+// The list of outages lacks those that follow each other closely, so the report says when there were such.
+absl::Status AddRepetitions(const Prometheus& prometheus, Month& month) {
+  const auto firing =
+      prometheus.Between(month.period.from + kMonthStepSeconds, month.period.to, kMonthStepSeconds,
+                         absl::StrFormat(R"(max_over_time(ALERTS{alertstate="firing",alertname=~"%s"}[%.0fs]))",
+                                         kRepeatedOutageAlerts, kMonthStepSeconds));
+  if (!firing.ok()) return firing.status();
+  for (const Series& series : *firing) {
+    if (!prometheus.own_targets().IsOwnAlert(series.labels)) continue;
+    const Alert alert{.name = series.Label("alertname"), .priority = "", .subject = SubjectIn(series.labels)};
+    double& seconds = month.repetition_seconds[AlertName(alert)];  // Prometheus replicas repeat each alert.
+    seconds = std::max(seconds, kMonthStepSeconds * static_cast<double>(series.values.size()));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ReadDrillResult(const Prometheus& prometheus, double shown_at, DrillResult& drill) {
   const auto figures = prometheus.At(
       shown_at,
@@ -114,7 +133,7 @@ absl::Status AddDrills(const Prometheus& prometheus, Month& month) {
 
 absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& period) {
   Month month{period};
-  for (const auto add : {AddServices, AddEarlierSums, AddOutages, AddDrills})
+  for (const auto add : {AddServices, AddEarlierSums, AddOutages, AddRepetitions, AddDrills})
     if (const absl::Status status = add(prometheus, month); !status.ok()) return status;
   month.partial = prometheus.partial();
   return month;

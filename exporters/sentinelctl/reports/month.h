@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -42,6 +43,8 @@ struct Month {
   std::optional<double> known_from = {};   // Set if nothing at all is known of the time before.
   std::string partial = {};                // Why data may be missing, according to Prometheus.
   std::string environment = {};            // Set if Prometheus holds several with services of the same name.
+  // How long each alert on repeated outages fired, by its name and subject.
+  std::map<std::string, double> repetition_seconds = {};
 };
 
 // The result has no services if Prometheus has no data for the period.

@@ -72,7 +72,13 @@ void AddOutageTable(const Month& month, Document& document) {
   if (month.listed_from)
     document.Paragraph({UtcText(*month.listed_from, "Outages before %-d %B %H:%M UTC") +
                         " are beyond the retention of Prometheus. The totals include them."});
-  if (month.outages.empty()) return document.Paragraph({"None."});
+  for (const auto& [alert, seconds] : month.repetition_seconds)
+    document.Paragraph(
+        {{"Outages kept recurring: alert " + alert + " fired for about " + RoundedInWords(seconds) + ".", "", true}});
+  if (!month.repetition_seconds.empty())
+    document.Paragraph({"The list and the totals lack very short failures, and have at most one outage a minute."});
+  if (month.outages.empty())
+    return document.Paragraph({month.repetition_seconds.empty() ? "None." : "None was measured."});
   std::vector<std::vector<Line>> rows;
   for (const Outage& outage : month.outages)
     rows.push_back({{UtcText(outage.start, "%-d %B %T")},

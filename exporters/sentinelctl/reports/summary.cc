@@ -20,12 +20,15 @@ struct PlainSummary {
   std::string_view kind = {};  // The alert's label of that name. Empty for any.
 };
 
-// The value of these alerts is how long the fault had lasted when the alert began, which misleads in a later report.
+// The value of these alerts is how long the fault had lasted when the alert began, or its share of "the last ten
+// minutes". Both mislead in a later report.
 constexpr PlainSummary kSummariesWithoutAge[] = {
     {"BackupDrillOverdue", "a successful drill is overdue"},
     {"BackupMissed", "the backup is overdue"},
     {"BackupNeverSucceeded", "no valid backup yet, the first is overdue"},
     {"NobodyLooking", "the state of the service is unknown"},
+    {"OftenDown", "down repeatedly, at first for {{$value | humanizePercentage}} of the time", ValueSign::kPositive},
+    {"OftenDown", "down repeatedly"},
     {"PiholeBlockingOff", "blocking is off"},
     {"PiholeConfigDrift", "its {{$labels.settings}} differed from another Pi-hole's"},
     {"PostgresArchiverFailing", "no WAL is archived"},
@@ -40,6 +43,9 @@ constexpr PlainSummary kSummariesWithoutAge[] = {
     {"RedisNoMaster", "no writable master, or new clients fail"},
     {"RedisSplitBrain", "two masters accepted writes at the same time"},
     {"RedisWriteRouteDown", "clients cannot reach the master"},
+    {"ServiceFailsOften", "fails repeatedly, at first for {{$value | humanizePercentage}} of the time",
+     ValueSign::kPositive},
+    {"ServiceFailsOften", "fails repeatedly"},
     {"SiteDown", "the site is down"},
     {"SiteLinkDown", "the link to this site is down, and the site still serves its users"},
     {"SiteMetricsStale", "{{$labels.site}}: no metrics arrive"}};
@@ -53,10 +59,8 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"BackupDrillObjective", "the last drill exceeded its RTO or RPO, or did not measure them"},
     {"BackupPlaceUnreadable", "cannot read {{$labels.place}}"},
     {"BackupWalGap", "segments missing from the WAL archive: {{$value}}"},
-    {"ServiceFailsOften", "fails repeatedly"},
     {"MonthBudgetBurning", "this month's remaining downtime budget of {{$value | humanizeDuration}} will not last"},
     {"NeedsAttention", "needs attention"},
-    {"PiholesOftenDown", "down again and again"},
     {"PiholeApiDead", "DNS is up, but its API fails"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
     {"PiholesDown", "Pi-holes do not resolve names"},
@@ -136,7 +140,7 @@ FilledText Sentence(const Alert& alert, std::string_view summary, std::optional<
   const bool shows_age = without_age != nullptr && quoted.has_value;
   if (plain == nullptr || (quoted.is_whole && !summary.empty() && !shows_age)) return quoted;
   FilledText sentence = FillPlaceholders(plain->text, alert.labels, value);
-  const std::string service = LabelOf(alert.labels, "service");
+  const std::string service = LabelOf(alert.labels, alert.labels.contains("service") ? "service" : "component");
   const std::string subject = alert.subject == "all" && !service.empty() ? ServiceName(service, "all") : alert.subject;
   if (!subject.empty() && !IsUnnamedSite(subject)) sentence.text = subject + ": " + sentence.text;
   return sentence;

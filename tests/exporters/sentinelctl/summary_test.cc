@@ -70,6 +70,15 @@ TEST(Summary, TheValueAndTheKindSelectAmongPlainSummaries) {
       "jobs: r2 took over from r1 (failover)");
 }
 
+TEST(Summary, RepeatedOutagesHaveTheirServiceAndTheirFirstShare) {
+  const char* summary = "down for {{ $value | humanizePercentage }} of the last ten minutes{{ range }}";
+  EXPECT_EQ(Worded("PiholesOftenDown", {{"scope", "all"}, {"component", "dns"}}, summary, 0.25),
+            "DNS: down repeatedly, at first for 25% of the time");
+  EXPECT_EQ(Worded("RedisOftenDown", {{"scope", "jobs"}}, summary), "jobs: down repeatedly");
+  EXPECT_EQ(Worded("ServiceFailsOften", {{"scope", "all"}, {"component", "site"}}, summary, 0.08),
+            "Users: fails repeatedly, at first for 8% of the time");
+}
+
 TEST(Summary, KeepsAnOperatorsOwnWording) {
   const Labels of = {{"scope", "orders"}};
   EXPECT_EQ(Worded("PostgresNoLeader", of, "{{ $labels.scope }} cannot sell"), "orders cannot sell");
