@@ -16,6 +16,8 @@ POSTGRES, WRITE_PORT, REDIS, REDIS_PORT = (f'service="{name}", {SCOPE}' for name
 POSTGRES_AT_RISK = f"{split_brain(POSTGRES)} or {no_successor(POSTGRES, elsewhere=True)}"
 REDIS_AT_RISK = f"{split_brain(REDIS)} or {no_successor(REDIS, elsewhere=False)}"
 WAKES = 'priority=~"P0|P1"'
+# The causes of these alerts last between two outages, while ha_service_up is 1.
+OFTEN_DOWN, FAILS_OFTEN = ".+OftenDown", "ServiceFailsOften"
 # These alerts of component "site" mean that users are not served. A lost site that other sites replace does not count.
 USERS_SUFFER = 'alertname=~"SitesDown|SiteClientsNotServed|SiteRequestsFail|SiteFailoverOverdue"'
 CONDITION = words({"0": ("DOWN", BROKEN), "1": ("DEGRADED", ORANGE), "3": ("ATTENTION", YELLOW), "2": ("UP", WORKS),
@@ -46,13 +48,14 @@ def answer() -> list[Json]:
         age = f"time() - ALERTS_FOR_STATE and ignoring (alertstate) {alerts} or ignoring (alertstate) {alerts} * -1"
         return f"""label_replace(label_replace(label_join(label_join({age}, "about", " ", {labels}),
             "names", "|", "about", "scope", "component"), "about", "$1", "names", " *[|](.+)[|].*"),
-            "about", "$1", "names", " *[|](?:all)?[|](.+)")"""
+            "about", "$1", "names", " *(?:all)? *[|](?:all)?[|](.+)")"""
 
     state = works('service!~"site_path|postgres_clients"', "service, scope")
     whole = " or ".join(works(match, "service, scope") for match in (
         'service=~"postgres|postgres_rw|redis|redis_rw"', 'service=~"site|dns", scope="all"'))
-    databases, everything = 'service=~"postgres|redis"', 'service!=""'
-    by_urgency = ((firing('priority="P0"'), 0), (f"({whole} or {dns_routes()}) == 0", -2), (faults(databases, "outage"), -2),
+    everything = 'service!=""'
+    by_urgency = ((firing('priority="P0"'), 0), (f"({whole} or {dns_routes()}) == 0", -2),
+                  (faults(everything, "outage", f"(Postgres|Redis).+|{OFTEN_DOWN}"), -2),
                   (firing('priority="P1"'), 1), (f"({state}) == -1", -1),
                   (f"({state}) == 0 or {POSTGRES_AT_RISK} or {REDIS_AT_RISK} or {soon(WAKES)}", -3),
                   (faults(everything, "danger|outage"), -3), (firing('priority="P2"'), 2), (faults(everything, "defect"), -4),
@@ -94,18 +97,24 @@ def services() -> list[Json]:
 
     # Clients reach a service through its route, so the service is down for them if the route is.
     postgres, redis = (works(f'service=~"{name}|{name}_rw", {SCOPE}', "service, scope") for name in ("postgres", "redis"))
+    all_postgres, all_redis = (f'service=~"{name}(_.+)?", {SCOPE}' for name in ("postgres", "redis"))
+    users = 'service="site", scope="all"'
     lookups = f"{works(dns, 'service')} or {dns_routes()}"
     return [
-        tiles("Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now.
-              DEGRADED: a part is down, or the next failure would cause an outage; see the tables below and Active alerts.
+        tiles("Service status", """The worst service of each kind. DOWN: writes, lookups or the public page fail now, or again
+              and again. DEGRADED: a part is down, or the next failure would cause an outage; see the tables below and Active alerts.
               ATTENTION: a defect can wait for the next working day. UNKNOWN: its exporter is down; see Component Health.""", (24, 4),
-              [Query(condition(works('service="site", scope="all"', "service"), USERS_SUFFER), "Users"),
+              [Query(condition(works(users, "service"), USERS_SUFFER, outages=faults(users, "outage", OFTEN_DOWN),
+                               defects=faults(users, "defect", FAILS_OFTEN)), "Users"),
                Query(condition(never_down(works(SITES, "scope")), 'component="site"',
                                f"max by (scope) ({fresh(f'ha_service_up{{{SITES}}}')}) == 0", 'service=~"site.*"'), "Sites"),
                Query(condition(lookups, 'component="dns"',
-                               f"max by (scope) ({fresh(f'ha_service_up{{{dns_parts}}}')}) == 0", dns_parts), "DNS"),
-               Query(condition(postgres, chosen("postgres", "pg_cluster"), POSTGRES_AT_RISK, POSTGRES, POSTGRES), "PostgreSQL"),
-               Query(condition(redis, chosen("redis", "master_name"), REDIS_AT_RISK, REDIS, REDIS), "Redis"),
+                               f"max by (scope) ({fresh(f'ha_service_up{{{dns_parts}}}')}) == 0", dns_parts,
+                               faults(dns_parts, "outage", OFTEN_DOWN)), "DNS"),
+               Query(condition(postgres, chosen("postgres", "pg_cluster"), POSTGRES_AT_RISK, all_postgres,
+                               faults(all_postgres, "outage")), "PostgreSQL"),
+               Query(condition(redis, chosen("redis", "master_name"), REDIS_AT_RISK, all_redis,
+                               faults(all_redis, "outage")), "Redis"),
                Query(condition(never_down(runs), 'component="backup"', f"({runs}) == 0", 'service="backup"'), "Backups")],
               "none", letters=28, mappings=CONDITION, links=[TO_COMPONENTS]),
     ]

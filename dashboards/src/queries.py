@@ -318,23 +318,24 @@ def soon(match: str) -> str:
     return fresh(f'ALERTS{{alertstate="pending", {OURS}, {match}}}')
 
 
-def faults(match: str, level: str) -> str:
+def faults(match: str, level: str, alerts: str = "") -> str:
     """Returns the causes of that level, unless another exporter knows the state of the service and reports none. An exporter
-    behind a broken link sees faults that do not affect users."""
-    found = fresh(f'ha_cause_level_info{{{match}, cause_level=~"{level}"}}')
-    dissenting = f"{fresh(f'ha_service_up{{{match}}}')} unless on (job, instance, service, scope) {found}"
+    behind a broken link sees faults that do not affect users. `alerts` is a pattern for the alerts that the causes name. The values have no meaning."""
+    of_alerts = f', cause_alert=~"{alerts}"' if alerts else ""
+    found = _is_fresh(f'ha_cause_level_info{{{match}, cause_level=~"{level}"{of_alerts}}}')
+    dissenting = f"{_is_fresh(f'ha_service_up{{{match}}}')} unless on (job, instance, service, scope) {found}"
     return f"({found} unless on (service, scope) ({dissenting}))"
 
 
-def condition(state: str, alarms: str, partly: str = "", parts: str = "", whole: str = "") -> str:
+def condition(state: str, alarms: str, partly: str = "", parts: str = "", outages: str = "", defects: str = "") -> str:
     """Returns one value for all services of a kind, of which the first that applies wins.
 
-    0: one is down, or a service that matches `whole` has an outage. -1: one is unknown. 1: one of `alarms` fires as P0 or P1,
-    `partly` has a result, or one of `parts` is in danger. 3: one of `parts` has a defect. 2: all are healthy. `state` has
+    0: one is down, or `outages` has a result. -1: one is unknown. 1: one of `alarms` fires as P0 or P1, `partly` has a result,
+    or one of `parts` is in danger. 3: one of `parts` has a defect, or `defects` has a result. 2: all are healthy. `state` has
     the values that `works` returns."""
-    cases = ((f"({state}) == 0", 0), (whole and faults(whole, "outage"), 0), (f"({state}) == -1", -1),
+    cases = ((f"({state}) == 0", 0), (outages, 0), (f"({state}) == -1", -1),
              (partly, 1), (firing(f'priority=~"P0|P1", {alarms}'), 1), (parts and faults(parts, "danger|outage"), 1),
-             (parts and faults(parts, "defect"), 3), (state, 2))
+             (parts and faults(parts, "defect"), 3), (defects, 3), (state, 2))
     return first_of(case for case in cases if case[0])
 
 

@@ -60,6 +60,8 @@ OVERVIEW = {
         only("DOWN, DEGRADED or ATTENTION", DEAD_LEADER, "* | DOWN<red>"), only("", FAILED_OVER, "* | DEGRADED<orange>"),
         only("", "split brain", "* | DEGRADED<orange>"), only("", "dead routes", "* | DOWN<red>"),
         only("", "dead DNS route", "* | DOWN<red>"), only("", "route without blocking", "* | DEGRADED<orange>"),
+        only("", "often down", "* | DOWN<red>"), only("", "routes often down", "* | DOWN<red>"),
+        only("", "often down, disputed", "* | OK<green>"), only("", "failing often", "* | P2<yellow>"),
         only("UNKNOWN: an exporter is down", "dead exporter", "* | UNKNOWN<purple>"),
         only("", "environments", "* | DOWN<red>"), only("", "environments", "* | OK<green>", chosen={"namespace": ["staging"]})],
     "Active alerts": [
@@ -70,6 +72,7 @@ OVERVIEW = {
         has("", "dead routes", "DOWN<red> | RedisWriteRouteDown | sessions | 2 min", "DOWN<red> | PiholesDown | vip | 2 min"),
         only("", "route without blocking"),
         only("", "expiring certificate", "P2<yellow> | ServerCertificateExpiring | ada:5432 | 5 min"),
+        only("", "failing often", "P2<yellow> | ServiceFailsOften | dns | 5 min"),
         has("", BLIND, "P1<orange> | PiholeNoExporter | dns | *"),
         only("", FAULTS, "P2<yellow> | RedisRtoMissed | sessions | -", "P2<yellow> | BackupCopiesLate | photos | 5 min")],
     "Service status": [
@@ -84,6 +87,10 @@ OVERVIEW = {
         has("", "outage and danger", "PostgreSQL | DOWN<red>", "Redis | DEGRADED<orange>"),
         has("ATTENTION: a defect", "defect and note", "PostgreSQL | ATTENTION<yellow>", "Redis | UP<green>"),
         has("", "disputed outage", "PostgreSQL | UP<green>", "Redis | UP<green>"),
+        has("", "often down", "Users | DOWN<red>", "DNS | DOWN<red>", "PostgreSQL | DOWN<red>", "Redis | UP<green>"),
+        has("", "routes often down", "Users | UP<green>", "DNS | DOWN<red>", "PostgreSQL | UP<green>", "Redis | DOWN<red>"),
+        has("", "often down, disputed", "Users | UP<green>", "DNS | UP<green>", "PostgreSQL | UP<green>"),
+        has("", "failing often", *(f"{name} | ATTENTION<yellow>" for name in ("Users", "DNS", "PostgreSQL", "Redis"))),
         has("UNKNOWN: its exporter is down", BLIND, "DNS | UNKNOWN<purple>"),
         only("", LAG, "Users | *", "Sites | *", "DNS | *", "Redis | UP<green>", "Backups | *", chosen={"scope": ["sessions"]})],
     "Site status": [only("Whether each site serves", LOST_SITE, "north | DOWN<red> | active | 2 min", "south | UP | standby | -")],

@@ -9,6 +9,8 @@ NOON = scenario.NOON + 18 * scenario.MINUTE
 MOMENTS = range(-1200, 1, 15)
 BILLING = {"service": "postgres", "scope": "billing"}
 SESSIONS = {"service": "redis", "scope": "sessions"}
+USERS, ALL_DNS = {"service": "site", "scope": "all"}, {"service": "dns", "scope": "all"}
+WRITE_PORT = {"service": "postgres_rw", "scope": "billing"}
 REDIS_ROUTE, DNS_ROUTE = {"service": "redis_rw", "scope": "sessions"}, {"service": "dns_route", "scope": "vip"}
 
 
@@ -172,8 +174,29 @@ def with_levels(*others, **levels):
     """One exporter reports a cause of that level for each named service, and no alert has fired yet."""
     one = Situation()
     for service in (BILLING, SESSIONS):
-        one.add("ha_cause_level_info", 1, cause_level=levels[service["service"]], **service)
+        level = levels[service["service"]]
+        one.add("ha_cause_level_info", 1, cause_level=level, cause_alert=service["service"].title() + "Any", **service)
     return [one, *others]
+
+
+def between_outages(level, *others, **services_by_alert):
+    """All services are up at the moment, but one exporter reports that some keep failing."""
+    one = Situation()
+    one.add("ha_service_up", 1, **REDIS_ROUTE)
+    for alert, services in services_by_alert.items():
+        for service in services:
+            one.add("ha_cause_level_info", 1, cause_level=level, cause_alert=alert, **service)
+    return [one, *others]
+
+
+def often_down(*others):
+    return between_outages("outage", *others, SiteOftenDown=[USERS], PiholesOftenDown=[ALL_DNS], PostgresOftenDown=[WRITE_PORT])
+
+
+def failing_often():
+    situations = between_outages("defect", ServiceFailsOften=[USERS, ALL_DNS, WRITE_PORT, REDIS_ROUTE])
+    situations[0].alert("ServiceFailsOften", "P2", "dns", -300, scope="all", pihole="all")
+    return situations
 
 
 def same_addresses():
@@ -304,6 +327,8 @@ SITUATIONS = {
     "defect and note": lambda: with_levels(postgres="defect", redis="note"),
     "disputed outage": lambda: with_levels(Situation(NORTH), postgres="outage", redis="danger"),
     "same addresses": same_addresses,
+    "often down": often_down, "often down, disputed": lambda: often_down(Situation(NORTH)), "failing often": failing_often,
+    "routes often down": lambda: between_outages("outage", RedisOftenDown=[REDIS_ROUTE], PiholesOftenDown=[DNS_ROUTE]),
 }
 # The queries look back one day, so the situations lie two days apart.
 TIMES = {name: scenario.BASE + (4 + 2 * index) * DAY + 12 * HOUR + 600 for index, name in enumerate(SITUATIONS)}
