@@ -64,6 +64,8 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PiholeApiDead", "DNS is up, but its API fails"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
     {"PiholesDown", "Pi-holes do not resolve names"},
+    {"PostgresDataLost", "at least {{$value | humanize1024}}B of WAL was lost", ValueSign::kPositive},
+    {"PostgresDataLost", "data is missing"},
     {"PostgresDcsAlarm", "etcd has raised an alarm and accepts no writes"},
     {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
     {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
