@@ -384,8 +384,8 @@ groups:
             the public name:{{ end }}{{ range printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 0"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "target_site" }} {{
             .Labels.target_site }}{{ with printf
-            "ha_cause_info{service='site',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} unless on
-            (job, instance, scope)
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
             $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ end }}
@@ -479,8 +479,8 @@ groups:
         annotations:
           summary: >-
             {{ $labels.target_site }}: down for {{ $value | humanizeDuration }}{{ with printf
-            "ha_cause_info{service='site',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} unless on
-            (job, instance, scope)
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
             $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}, {{ if printf
@@ -507,11 +507,37 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A site whose state is unknown may be serving the users.
+      # The lowest values count, because the other exporters may have network problems of their own. A site whose state is
+      # unknown may be serving the users. Thresholds: site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
+      # site:repeated_outages = 0.
       - alert: SiteStandbyNotReady
         expr: >-
           (
             site:up:fresh == 0
+            or (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  group by (namespace, env, environment, team, scope) (
+                    ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
+                    and time() - timestamp(ha_cause_level_info) < 90
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"site.*",exported_service=""}
+                      ) > 0.05 > 0
+                    )
+                    unless (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_recent_outages{service=~"site.*",exported_service=""}
+                      ) <= 0
+                    )
+                  ),
+                  "target_site", "$1", "scope", "(.+)/provider"
+                )
+              )
+              and on (namespace, env, environment, team, target_site) site_info
+            )
             or (
               (
                 max by (namespace, env, environment, team, target_site) (
@@ -544,8 +570,8 @@ groups:
             {{ $labels.target_site }}: the standby site is not ready for a failover{{ if printf
             "site:up:fresh{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} == 0" $labels.target_site
             $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ with printf
-            "ha_cause_info{service='site',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} unless on
-            (job, instance, scope)
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
             $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ else }}{{ with printf
@@ -596,7 +622,7 @@ groups:
         annotations:
           summary: >-
             No client reaches the public service.{{ range printf "group by (who, is)
-            (ha_cause_info{service='site',scope='all',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='site',scope='all',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }} {{ .Labels.who }}:
             {{ .Labels.is }}.{{ end }}
           description: >-
@@ -800,6 +826,159 @@ groups:
             unless ha_since_last_failure_seconds{exported_service=""}
           )
 
+      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
+      # the value is the measured share, which older exporters lack. The last part is for repeated outages. An exporter
+      # inside a site cannot see whether users reach it. It counts only while no exporter outside has a result. The lowest
+      # values count, because the other exporters may have network problems of their own. Thresholds: site:failure_ratio =
+      # 0.05, site:recent_failure_seconds = 75, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteRequestsFail
+        expr: >-
+          (
+            (
+              (
+                min by (namespace, env, environment, team, target_site) (
+                  label_replace(
+                    ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                    and time() - timestamp(ha_downtime_ratio) < 90,
+                    "target_site", "$1", "scope", "(.+)/public"
+                  )
+                )
+                or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
+              )
+              and (
+                min by (namespace, env, environment, team, target_site) (
+                  site_failure_low_ratio and time() - timestamp(site_failure_low_ratio) < 90
+                ) > 0.05
+              )
+              unless (
+                (
+                  max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                  )
+                ) == 0
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                label_replace(
+                  min by (namespace, env, environment, team, scope) (
+                    ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
+                  ) > 75,
+                  "target_site", "$1", "scope", "(.+)/public"
+                )
+                unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+              )
+            )
+            or max by (namespace, env, environment, team, target_site) (
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      and (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                    or (
+                      label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                        "scope", "$1", "target_site", "(.+)"
+                      )
+                      or label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                        "scope", "$1/public", "target_site", "(.+)"
+                      )
+                    )
+                    or (
+                      (
+                        label_replace(
+                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                          "scope", "$1", "target_site", "(.+)"
+                        )
+                        or label_replace(
+                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                          "scope", "$1/public", "target_site", "(.+)"
+                        )
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "(.+?)(/public)?"
+              )
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SitesDown|SiteOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteDown|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
+            served{{ with printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
+            that was reached.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -809,7 +988,21 @@ groups:
                 ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
             )
             and on (namespace, env, environment, team, scope) (
-              (site:failing_again and time() - timestamp(site:failing_again) < 90)
+              (
+                site:failing_again and time() - timestamp(site:failing_again) < 90
+                and (
+                  (
+                    min by (namespace, env, environment, team, service, scope) (
+                      ha_downtime_ratio{service=~"site.*",exported_service=""}
+                    ) > 0.05 > 0
+                  )
+                  unless (
+                    min by (namespace, env, environment, team, service, scope) (
+                      ha_recent_outages{service=~"site.*",exported_service=""}
+                    ) <= 0
+                  )
+                )
+              )
               or ALERTS{alertname="SiteOftenDown",component="site",alertstate="firing"}
             )
           )
@@ -839,6 +1032,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -850,7 +1045,21 @@ groups:
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (site:failing_again and time() - timestamp(site:failing_again) < 90)
+                (
+                  site:failing_again and time() - timestamp(site:failing_again) < 90
+                  and (
+                    (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"site.*",exported_service=""}
+                      ) > 0.05 > 0
+                    )
+                    unless (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_recent_outages{service=~"site.*",exported_service=""}
+                      ) <= 0
+                    )
+                  )
+                )
                 or ALERTS{alertname="ServiceFailsOften",component="site",alertstate="firing"}
               )
             ),
@@ -859,6 +1068,15 @@ groups:
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
         keep_firing_for: 2m
         labels:
@@ -880,6 +1098,451 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
+      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteCheckDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site, check) (
+              label_replace(
+                label_replace(
+                  max by (namespace, env, environment, team, scope) (
+                    min by (namespace, env, environment, team, service, scope) (
+                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                      and time() - timestamp(ha_downtime_ratio) < 90
+                      and on (namespace, env, environment, team, job, instance, service, scope)
+                        ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      (
+                        site:failing_again and time() - timestamp(site:failing_again) < 90
+                        and (
+                          (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0.05 > 0
+                          )
+                          unless (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
+                        )
+                      )
+                      or
+                        label_join(
+                          ALERTS{alertname="SiteCheckDown",alertstate="firing"},
+                          "scope", "/", "target_site", "check"
+                        )
+                      or (
+                        label_join(
+                          ALERTS{alertname="SiteCheckDown",alertstate="pending"},
+                          "scope", "/", "target_site", "check"
+                        )
+                        and on (namespace, env, environment, team, scope) (
+                          (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0.05 > 0
+                          )
+                          unless (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
+                        )
+                      )
+                    )
+                  ),
+                  "target_site", "$1", "scope", "([^/]+)/(.+)"
+                ),
+                "check", "$2", "scope", "([^/]+)/(.+)"
+              )
+            )
+            or (
+              (
+                max by (namespace, env, environment, team, target_site, check) (
+                  site_check_up and time() - timestamp(site_check_up) < 90
+                ) == 0
+              )
+              and on (namespace, env, environment, team, target_site, check) site_check_pages
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
+            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
+            and look at its last change.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
+      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
+      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteDependencyDown
+        expr: >-
+          (
+            (
+              max by (namespace, env, environment, team, target_site, check) (
+                label_replace(
+                  label_replace(
+                    max by (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                        and time() - timestamp(ha_downtime_ratio) < 90
+                        and on (namespace, env, environment, team, job, instance, service, scope)
+                          ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          site:failing_again and time() - timestamp(site:failing_again) < 90
+                          and (
+                            (
+                              min by (namespace, env, environment, team, service, scope) (
+                                ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              ) > 0.05 > 0
+                            )
+                            unless (
+                              min by (namespace, env, environment, team, service, scope) (
+                                ha_recent_outages{service=~"site.*",exported_service=""}
+                              ) <= 0
+                            )
+                          )
+                        )
+                        or label_join(
+                          ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
+                          "scope", "/", "target_site", "check"
+                        )
+                        or (
+                          label_join(
+                            ALERTS{alertname="SiteDependencyDown",alertstate="pending"},
+                            "scope", "/", "target_site", "check"
+                          )
+                          and on (namespace, env, environment, team, scope) (
+                            (
+                              min by (namespace, env, environment, team, service, scope) (
+                                ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              ) > 0.05 > 0
+                            )
+                            unless (
+                              min by (namespace, env, environment, team, service, scope) (
+                                ha_recent_outages{service=~"site.*",exported_service=""}
+                              ) <= 0
+                            )
+                          )
+                        )
+                      )
+                    ),
+                    "target_site", "$1", "scope", "([^/]+)/(.+)"
+                  ),
+                  "check", "$2", "scope", "([^/]+)/(.+)"
+                )
+              )
+              * on (namespace, env, environment, team, target_site, check) group_right ()
+                group by (namespace, env, environment, team, target_site, check, dependency) (
+                  ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+                )
+            )
+            or (
+              max by (namespace, env, environment, team, target_site, check, dependency) (
+                site_dependency_up and time() - timestamp(site_dependency_up) < 90
+              ) == 0
+            )
+            or (
+              max by (namespace, env, environment, team, target_site, check) (site_check_up{check!~"public|provider"}) == 0
+              unless on (namespace, env, environment, team, target_site, check) site_check_pages
+            )
+            or (
+              0
+              * max by (namespace, env, environment, team, target_site, check) (
+                site_check_cause_info{cause="address_fails"} and time() - timestamp(site_check_cause_info) < 90
+              )
+            )
+          )
+          unless on (namespace, env, environment, team, target_site, check)
+            site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
+            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ if $labels.dependency }}, {{
+            $labels.dependency }} is down{{ else }}{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}
+          description: A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDependencyDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
+      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteCheckFailsOften
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      and (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                    or label_join(
+                      ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
+                      "scope", "/", "target_site", "check"
+                    )
+                    or (
+                      label_join(
+                        ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
+                        "scope", "/", "target_site", "check"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "([^/]+)/(.+)"
+              ),
+              "check", "$2", "scope", "([^/]+)/(.+)"
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site, check) (
+            ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site, check)
+              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails {{ $value |
+            humanizePercentage }} of the time{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have
+            been reached. site_check_failures_total shows the reasons.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteVpnDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, peer) (
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      and (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                    or label_replace(
+                      ALERTS{alertname="SiteVpnDown",alertstate="firing"},
+                      "scope", "tunnel to $1", "peer", "(.+)"
+                    )
+                    or (
+                      label_replace(
+                        ALERTS{alertname="SiteVpnDown",alertstate="pending"},
+                        "scope", "tunnel to $1", "peer", "(.+)"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                ),
+                "peer", "$1", "scope", "tunnel to (.+)"
+              )
+            )
+            or max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.peer }}: the VPN tunnel to this peer is down{{ if gt $value 0.0 }} {{ $value | humanizePercentage }}
+            of the time{{ end }}{{ if printf
+            "ha_cause_info{cause='tunnel_mtu',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.peer $labels.namespace $labels.env $labels.environment $labels.team | query }} for large packets, while
+            small ones pass: check its MTU{{ end }}
+          description: >-
+            The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the
+            standby falls behind.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteVpnDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1094,69 +1757,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, because the other exporters may have network problems of their own. A crash loop is a series
-      # of outages, each too short for SiteDown, and counts while the site is down, too. An exporter inside a site cannot see
-      # whether users reach it. It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
-      # site:repeated_outages = 3.5, site:repeated_outage_ratio = 0.25.
-      - alert: SiteRequestsFail
-        expr: >-
-          (
-            (
-              min by (namespace, env, environment, team, target_site) (
-                site_failure_low_ratio and time() - timestamp(site_failure_low_ratio) < 90
-              ) > 0.05
-            )
-            unless (
-              (
-                max by (namespace, env, environment, team, target_site) (
-                  label_replace(
-                    ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                    "target_site", "$1", "scope", "(.+)"
-                  )
-                  unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                )
-                or max by (namespace, env, environment, team, target_site) (
-                  label_replace(
-                    ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                    "target_site", "$1", "scope", "(.+)"
-                  )
-                )
-              ) == 0
-            )
-          )
-          or (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                rate(ha_unavailable_seconds_total{service="site",scope!="all",exported_service=""}[10m])
-                * (increase(ha_outages_total{exported_service=""}[10m]) > bool 3.5),
-                "target_site", "$1", "scope", "(.+)"
-              )
-            ) > 0.25
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: at least {{ $value | humanizePercentage }} of the requests fail, and others are
-            served{{ with printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
-            that was reached.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The provider checks another URL than the one that users need. That matters only if another site could serve them. An
       # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteProviderCheckMisleads
@@ -1212,233 +1812,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - alert: SiteCheckDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site, check) (
-              site_check_up and time() - timestamp(site_check_up) < 90
-            ) == 0
-          )
-          and on (namespace, env, environment, team, target_site, check) site_check_pages
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
-              )
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ with printf
-            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
-            and look at its last change.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # SiteVpnDown reports the check that tests a tunnel. An exporter inside a site cannot see whether users reach it. It
-      # counts only while no exporter outside has a result.
-      - alert: SiteDependencyDown
-        expr: >-
-          (
-            (
-              max by (namespace, env, environment, team, target_site, check, dependency) (
-                site_dependency_up and time() - timestamp(site_dependency_up) < 90
-              ) == 0
-            )
-            or (
-              max by (namespace, env, environment, team, target_site, check) (site_check_up{check!~"public|provider"}) == 0
-              unless on (namespace, env, environment, team, target_site, check) site_check_pages
-            )
-            or max by (namespace, env, environment, team, target_site, check) (
-              site_check_cause_info{cause="address_fails"} and time() - timestamp(site_check_cause_info) < 90
-            )
-          )
-          unless on (namespace, env, environment, team, target_site, check) site_check_cause_info{cause="tunnel_down"}
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
-              )
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if
-            $labels.dependency }}, {{ $labels.dependency }} is down{{ else }}{{ with printf
-            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ end }}
-          description: A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDependencyDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest share counts, because the other exporters may have network problems of their own. An exporter inside a
-      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outages = 3.5, site:repeated_outage_ratio = 0.25.
-      - alert: SiteCheckFailsOften
-        expr: >-
-          (
-            (
-              (
-                min by (namespace, env, environment, team, target_site, check) (
-                  site_check_failure_low_ratio{check!="provider"} and time() - timestamp(site_check_failure_low_ratio) < 90
-                ) > 0.05
-              )
-              unless on (namespace, env, environment, team, target_site) (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                  )
-                ) == 0
-              )
-            )
-            or (
-              (
-                min by (namespace, env, environment, team, target_site, check) (
-                  (1 - avg_over_time(site_check_up{check!~"public|provider"}[10m])) * (resets(site_check_up[10m]) > bool 3.5)
-                ) > 0.25
-              )
-              unless on (namespace, env, environment, team, target_site) (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                  )
-                ) == 0
-              )
-            )
-          )
-          unless on (namespace, env, environment, team, target_site, check) (
-            ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site, check)
-              ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}at least {{ $value | humanizePercentage
-            }} of the attempts of {{ $labels.check }} fail
-          description: >-
-            The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have
-            been reached. site_check_failures_total shows the reasons.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: SiteVpnDown
-        expr: >-
-          max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: all
-        annotations:
-          summary: "{{ $labels.peer }}: the VPN tunnel to this peer is down"
-          description: >-
-            No traffic passes through the tunnel. Replication and monitoring between the sites have stopped, and the standby
-            falls behind.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteVpnDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1498,7 +1871,7 @@ groups:
             $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
             label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
             $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
-            "ha_cause_info{service='site',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
             ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
@@ -1752,9 +2125,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: site-probe-normal-2
-    interval: 15s
-    rules:
       # Thresholds: site:event_window_seconds = 3600.
       - record: site:last_outage_low_seconds
         expr: >-
@@ -2148,6 +2518,29 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",cause_alert!~"SiteNeedsAttention",exported_service=""}
                 and time() - timestamp(ha_cause_level_info) < 90
+                unless (
+                  (
+                    ha_cause_level_info{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail",exported_service=""}
+                    and on (namespace, env, environment, team)
+                      ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
+                  )
+                  or (
+                    ha_cause_level_info{service="site_check",exported_service=""}
+                    and on (namespace, env, environment, team, scope)
+                      label_join(
+                        ALERTS{component="site",check!="",alertstate="firing"},
+                        "scope", "/", "target_site", "check"
+                      )
+                  )
+                  or (
+                    ha_cause_level_info{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking",exported_service=""}
+                    and on (namespace, env, environment, team, job, instance) (
+                      site_check_cause_info
+                      unless on (namespace, env, environment, team, job, instance, target_site, check) site_check_up
+                      and on (namespace, env, environment, team, target_site, check) site_check_up
+                    )
+                  )
+                )
                 unless on (namespace, env, environment, team, scope, cause_alert) site:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) site:active_alerts
                 unless on (namespace, env, environment, team, scope, cause_alert) (
@@ -2289,6 +2682,15 @@ groups:
             )
           )
 
+      - record: ha_recent_outages
+        expr: >-
+          max without (exported_service) (
+            label_replace(
+              ha_recent_outages{exported_service=~"site|site_path"} and time() - timestamp(ha_recent_outages) < 90,
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
@@ -2358,15 +2760,6 @@ groups:
             label_replace(
               ha_look_interval_seconds{exported_service=~"site|site_path"}
               and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
-            )
-          )
-
-      - record: ha_outages_total
-        expr: >-
-          max without (exported_service) (
-            label_replace(
-              ha_outages_total{exported_service=~"site|site_path"} and time() - timestamp(ha_outages_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )

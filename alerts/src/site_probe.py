@@ -1,8 +1,10 @@
 """The rules of alerts/site-probe.yml."""
+from collections.abc import Callable
+
 from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
-from common import (certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed, name_conflict,
-                    no_exporter, nothing_shared, reported_outage)
-from floors import failing_again, fails_often, needs_attention, often_down
+from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
+                    name_conflict, no_exporter, nothing_shared, reported_outage)
+from floors import failing_again, fails_often, needs_attention, often_down, repeated_outages
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -28,7 +30,7 @@ CHECK_CAUSE = '''{{ with printf "site_check_cause_info{target_site=%q,check=%q}"
 
 def why_down(site: str) -> str:
     """The cause that the status page shows for a site, in brackets. An exporter that cannot judge the site has another."""
-    return f'''{{{{ with printf "ha_cause_info{{service='site',scope=%q}} unless on (job, instance, scope)
+    return f'''{{{{ with printf "ha_cause_info{{service='site',scope=%q,who!=''}} unless on (job, instance, scope)
         ha_cause_info{{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails'}}" {site} | query
         }}}} ({{{{ first . | label "is" }}}}){{{{ end }}}}'''
 
@@ -42,6 +44,58 @@ def why_some_fail(who: str) -> str:
 PROVIDER_CAUSE = '''{{ with printf "site_check_cause_info{target_site=%q,check='provider'}" $labels.target_site | query
     }} (provider's check: {{ first . | label "is" }}){{ end }}'''
 
+# The series on repeated outages have one label for what the alerts name with others.
+CHECK_SCOPE, SITE_SCOPE, TUNNEL_SCOPE = "([^/]+)/(.+)", "(.+?)(/public)?", "tunnel to (.+)"
+BEYOND_THRESHOLDS = "site:beyond_thresholds"
+# The end of a summary. The value is a share only while outages keep recurring.
+SHARE = "{{ if gt $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}"
+
+
+def check_scope(series: str) -> str:
+    return f'label_join({series}, "scope", "/", "target_site", "check")'
+
+
+def site_scopes(series: str) -> str:
+    """One address of a site has the scope of its public check."""
+    return f"""(
+        label_replace({series}, "scope", "$1", "target_site", "(.+)")
+        or label_replace({series}, "scope", "$1/public", "target_site", "(.+)"))"""
+
+
+def tunnel_scope(series: str) -> str:
+    return f'label_replace({series}, "scope", "tunnel to $1", "peer", "(.+)")'
+
+
+def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str, *labels: str, alert_name: str = "") -> str:
+    """The share where the exporters report a cause for the alert `name`, by the `labels` that `pattern` finds in the scope.
+
+    with_scope: it gives an alert that label. alert_name: another alert that this share keeps going."""
+    def alerts(state: str) -> str:
+        return with_scope(f'ALERTS{{alertname="{alert_name or name}",alertstate="{state}"}}')
+
+    # An alert that is pending for a single outage must not get past the thresholds.
+    share = repeated_outages(FILE, name, "site_check", begins=BEYOND_THRESHOLDS,
+                             continues=f"{alerts('firing')} or {alerts('pending')} and on (scope) {BEYOND_THRESHOLDS}")
+    for number, label in enumerate(labels, 1):
+        share = f'label_replace({share}, "{label}", "${number}", "scope", "{pattern}")'
+    return f"max by ({', '.join(labels)}) ({share})"
+
+
+def share_of_check(name: str, alert_name: str = "") -> str:
+    return share_of_downtime(name, check_scope, CHECK_SCOPE, "target_site", "check", alert_name=alert_name)
+
+
+# The alerts on a site or a check have other scopes than the causes that they cover.
+EXCUSED_CAUSES = f"""
+    ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
+      and on () ALERTS{{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}}
+    or ha_cause_level_info{{service="site_check"}}
+      and on (scope) {check_scope('ALERTS{component="site",check!="",alertstate="firing"}')}
+    or ha_cause_level_info{{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking"}}
+      and on (job, instance) (
+        site_check_cause_info unless on (job, instance, target_site, check) site_check_up
+        and on (target_site, check) site_check_up)"""
+
 RULES: list[Rule] = [
     freshness("site"),
     event_window("site"),
@@ -54,12 +108,17 @@ RULES: list[Rule] = [
 
     threshold("site:link_patience_seconds", 30, "How long a site must serve its users while its servers do not respond from here."),
 
-    threshold("site:failure_ratio", 0.05, """
-        The share of requests that may fail while others are served. It is compared with the lower bound of the measured
-        share."""),
-    threshold("site:repeated_outages", 3.5, """
-        More outages of a site or a check than this in ten minutes count as one fault. Prometheus extrapolates the count."""),
-    threshold("site:repeated_outage_ratio", 0.25, "The share of those ten minutes that such outages may take."),
+    threshold("site:failure_ratio", 0.05, "The share of the requests to a site or a check that may fail while others are served."),
+    threshold("site:repeated_outages", 0, """
+        An alert on repeated outages begins only with more outages than this in ten minutes. At 0 the exporter alone decides."""),
+    threshold("site:repeated_outage_ratio", 0, "Likewise for the share of those ten minutes that the outages take."),
+    define(
+        BEYOND_THRESHOLDS,
+        why="The lowest values count, because the other exporters may have network problems of their own.",
+        expr="""
+            min by (service, scope) (ha_downtime_ratio{service=~"site.*"}) > scalar(site:failure_ratio)
+              > scalar(site:repeated_outage_ratio)
+            unless min by (service, scope) (ha_recent_outages{service=~"site.*"}) <= scalar(site:repeated_outages)"""),
 
     # Faults that were measured.
 
@@ -296,15 +355,18 @@ RULES: list[Rule] = [
 
     alert(
         "SiteStandbyNotReady", P1, for_="5m", site=TARGET_SITE,
-        expr="""
+        expr=f"""
             (
               site:up:fresh == 0
-              or max by (target_site) (fresh(site_check_up{check="provider"})) == 0
+              or max by (target_site) (label_replace(
+                {declared("SiteStandbyNotReady")} and on (scope) {BEYOND_THRESHOLDS}, "target_site", "$1", "scope", "(.+)/provider"))
+                and on (target_site) site_info
+              or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
                 unless on (target_site) site:active:fresh
                 and on () site:active:fresh
             )
             unless on (target_site) site:active_down:fresh
-            unless on () (site:all_down or ALERTS{alertname="SitesDown"})""",
+            unless on () (site:all_down or ALERTS{{alertname="SitesDown"}})""",
         summary="""
             {{ $labels.target_site }}: the standby site is not ready for a failover{{ if printf
             "site:up:fresh{target_site=%q} == 0" $labels.target_site | query }}""" + why_down("$labels.target_site")
@@ -327,7 +389,7 @@ RULES: list[Rule] = [
             unless on () (site:active_down:fresh or site:all_down)""",
         summary="""
             No client reaches the public service.{{ range query "group by (who, is)
-            (ha_cause_info{service='site',scope='all'})" | sortByLabel "who" }} {{ .Labels.who }}: {{ .Labels.is
+            (ha_cause_info{service='site',scope='all',who!=''})" | sortByLabel "who" }} {{ .Labels.who }}: {{ .Labels.is
             }}.{{ end }}""",
         description="""
             The site that should be active is up, but no resolver sends its clients to an address that serves them.
@@ -384,30 +446,40 @@ RULES: list[Rule] = [
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
         dashboard=FAILOVER),
+    *failing_again(FILE, "site_check"),
     alert(
         "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
         why="""
-            The lowest share counts, because the other exporters may have network problems of their own. A crash loop is a
-            series of outages, each too short for SiteDown, and counts while the site is down, too.""",
+            Single failures between successes point to one broken server of several. The lower bound of their share decides,
+            and the value is the measured share, which older exporters lack. The last part is for repeated outages.""",
         expr="""
-            min by (target_site) (fresh(site_failure_low_ratio)) > scalar(site:failure_ratio)
+            (
+              min by (target_site) (label_replace(
+                fresh(ha_downtime_ratio{service="site_check",scope=~".+/public"}), "target_site", "$1", "scope", "(.+)/public"))
+              or min by (target_site) (site_failure_low_ratio)
+            )
+            and on (target_site) min by (target_site) (fresh(site_failure_low_ratio)) > scalar(site:failure_ratio)
             unless on (target_site) site:up == 0
-            or min by (target_site) (label_replace(
-              rate(ha_unavailable_seconds_total{service="site",scope!="all"}[10m])
-              * (increase(ha_outages_total[10m]) > bool scalar(site:repeated_outages)),
-              "target_site", "$1", "scope", "(.+)"
-            )) > scalar(site:repeated_outage_ratio)""",
+            unless on (target_site) (
+              label_replace(
+                min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
+                > scalar(site:recent_failure_seconds), "target_site", "$1", "scope", "(.+)/public")
+              unless on (target_site) ALERTS{alertname="SiteRequestsFail"})
+            or """ + share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site"),
         summary="""
-            {{ $labels.target_site }}: at least {{ $value | humanizePercentage }} of the requests fail, and others are
+            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
             served""" + why_some_fail("$labels.target_site"),
         description="""
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
-        dashboard=FAILOVER),
-    *failing_again(FILE, "site_check"),
-    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name"),
-    fails_often(FILE, "target_site", {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": ""},
-                subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}'),
+        dashboard=FAILOVER,
+        covered_by={"SitesDown|SiteOftenDown": "", "SiteDown|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
+    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name", begins=BEYOND_THRESHOLDS),
+    fails_often(FILE, "target_site",
+                {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": "", "SiteResolverDown|SiteClientsNotServed": "scope",
+                 "SiteStandbyNotReady": "target_site"},
+                subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
+                begins=BEYOND_THRESHOLDS),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
         expr="""
@@ -501,11 +573,13 @@ RULES: list[Rule] = [
 
     alert(
         "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
-        expr="""
-            max by (target_site, check) (fresh(site_check_up)) == 0
-            and on (target_site, check) site_check_pages
+        expr=f"""
+            (
+              {share_of_check("SiteCheckDown")}
+              or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages
+            )
             unless on (target_site) site:up == 0""",
-        summary=AT_SITE + "{{ $labels.check }} fails" + CHECK_CAUSE,
+        summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE,
         description="""
             A check that is marked to page fails for every exporter that can judge it.
             Try the target from another network, and look at its last change.""",
@@ -513,44 +587,44 @@ RULES: list[Rule] = [
 
     alert(
         "SiteDependencyDown", P2, for_="2m", site=TARGET_SITE,
-        why="SiteVpnDown reports the check that tests a tunnel.",
-        expr="""
+        why="""
+            SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between
+            them.""",
+        expr=f"""
             (
-              max by (target_site, check, dependency) (fresh(site_dependency_up)) == 0
-              or max by (target_site, check) (site_check_up{check!~"public|provider"}) == 0
+              {share_of_check("SiteCheckFailsOften", alert_name="SiteDependencyDown")}
+                * on (target_site, check) group_right ()
+                group by (target_site, check, dependency) (ALERTS{{alertname="SiteDependencyDown",alertstate="firing"}})
+              or max by (target_site, check, dependency) (fresh(site_dependency_up)) == 0
+              or max by (target_site, check) (site_check_up{{check!~"public|provider"}}) == 0
                 unless on (target_site, check) site_check_pages
-              or max by (target_site, check) (fresh(site_check_cause_info{cause="address_fails"}))
+              or 0 * max by (target_site, check) (fresh(site_check_cause_info{{cause="address_fails"}}))
             )
-            unless on (target_site, check) site_check_cause_info{cause="tunnel_down"}
+            unless on (target_site, check) site_check_cause_info{{cause=~"tunnel_down|tunnel_mtu"}}
             unless on (target_site) site:up == 0""",
-        summary=AT_SITE + """{{ $labels.check }} fails{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
+        summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
         dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site"}),
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
-        why="The lowest share counts, because the other exporters may have network problems of their own.",
-        expr="""
-            min by (target_site, check) (fresh(site_check_failure_low_ratio{check!="provider"})) > scalar(site:failure_ratio)
-            unless on (target_site) site:up == 0
-            or min by (target_site, check) (
-              (1 - avg_over_time(site_check_up{check!~"public|provider"}[10m]))
-              * (resets(site_check_up[10m]) > bool scalar(site:repeated_outages))
-            ) > scalar(site:repeated_outage_ratio)
-            unless on (target_site) site:up == 0""",
-        summary=AT_SITE + "at least {{ $value | humanizePercentage }} of the attempts of {{ $labels.check }} fail",
+        expr=share_of_check("SiteCheckFailsOften") + " unless on (target_site) site:up == 0",
+        summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
             The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have been
             reached. site_check_failures_total shows the reasons.""",
-        dashboard=HEALTH, covered_by={"SiteDependencyDown|SiteCheckDown": "target_site, check"}),
+        dashboard=HEALTH,
+        covered_by={"SiteDependencyDown|SiteCheckDown": "target_site, check", "SiteRequestsFail|SiteAddressDown": "target_site"}),
 
     alert(
         "SiteVpnDown", P2, for_="90s",
-        expr="max by (peer) (site_wireguard_up) == 0",
-        summary="{{ $labels.peer }}: the VPN tunnel to this peer is down",
+        expr=f"""{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0""",
+        summary="{{ $labels.peer }}: the VPN tunnel to this peer is down" + SHARE + """{{ if printf
+            "ha_cause_info{cause='tunnel_mtu',who=%q}" $labels.peer | query }} for large packets, while small ones pass: check its
+            MTU{{ end }}""",
         description="""
-            No traffic passes through the tunnel. Replication and monitoring between the sites have stopped, and the
+            The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the
             standby falls behind.""",
         dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
@@ -604,7 +678,7 @@ RULES: list[Rule] = [
             sortByLabel "check" }}{{ first . | label "check" }}: {{ first . | label "is" }}{{ end }}{{ else
             }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{ $labels.scope }}: it is unknown
             whether the site{{ end }} serves users{{ with printf
-            "ha_cause_info{service='site',scope=%q}" $labels.scope | query }}: {{ with first . }}{{ if ne .Labels.who
+            "ha_cause_info{service='site',scope=%q,who!=''}" $labels.scope | query }}: {{ with first . }}{{ if ne .Labels.who
             $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}""",
         description="""
             The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
@@ -615,7 +689,7 @@ RULES: list[Rule] = [
 
     exporter_down("Site", "site-probe", MARKER, "its own location."),
 
-    *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True),
+    *needs_attention(FILE, "Site", "target_site", more_services="site_check", by_name=True, excused=EXCUSED_CAUSES),
 
     *exporter_faults("Site", MARKER),
     *certificate_expiring("site", MARKER),

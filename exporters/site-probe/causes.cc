@@ -63,6 +63,18 @@ const Cause kOftenDown{"often_down", "users are without the service again and ag
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "users are without the service now and then", kCompareOutages,
                         "ServiceFailsOften", FaultLevel::kDefect};
+const Cause kActiveSiteOftenFails{"often_down", "fails its users again and again", kCompareOutages, "SiteRequestsFail",
+                                  FaultLevel::kOutage};
+const Cause kSiteOftenFails{"often_down", "fails again and again", kCompareOutages, "SiteRequestsFail",
+                            FaultLevel::kDanger};
+const Cause kSiteFailsOften{"fails_often", "its requests fail now and then", kCompareOutages, "ServiceFailsOften",
+                            FaultLevel::kDefect};
+const Cause kStandbyOftenNotReady{"often_down", "fails again and again, so DNS may not fail over to this site", "",
+                                  "SiteStandbyNotReady", FaultLevel::kDanger};
+const Cause kResolverFailsOften{"fails_often", "fails its clients repeatedly", kCompareOutages, "ServiceFailsOften",
+                                FaultLevel::kDefect};
+const Cause kPagingCheckOftenFails{"often_down", "fails again and again", "", "SiteCheckDown", FaultLevel::kOutage};
+const Cause kTunnelOftenDown{"fails_often", "traffic is lost again and again", "", "SiteVpnDown", FaultLevel::kDefect};
 const Cause kPagingCheckFails{"check_fails", "fails", "", "SiteCheckDown", FaultLevel::kOutage};
 const Cause kCheckIsUnknown{"check_unknown", "has no result", "", "SiteCheckUnknown", FaultLevel::kDefect};
 const Cause kCheckFailsOften{"check_fails_often", "some attempts fail while others pass", "", "SiteCheckFailsOften",
@@ -73,6 +85,9 @@ const Cause kCertificateOverdue{"certificate_overdue", "a certificate is overdue
                                 "SiteCertificateExpiring", FaultLevel::kDefect};
 const Cause kTunnelDown{"tunnel_down", "no traffic passes through the VPN tunnel", "", "SiteVpnDown",
                         FaultLevel::kDefect};
+const Cause kTunnelTooNarrow{"tunnel_mtu", "small packets pass through the VPN tunnel, but large ones do not",
+                             "Compare the MTU of the tunnel with the check's bytes, and with what the link carries.",
+                             "SiteVpnDown", FaultLevel::kDefect};
 const Cause kTunnelsUnwatched{"tunnels_unwatched", "the state of the VPN tunnels is no longer updated", "",
                               "SiteVpnUnwatched", FaultLevel::kDefect};
 const Cause kAnchorFails{"anchor_fails", "this anchor does not respond", "", "SiteAnchorDown", FaultLevel::kDefect};

@@ -21,11 +21,14 @@ extern const Cause kActiveSiteDown, kAllSitesDown, kFormerSiteDown, kFailoverIsO
 extern const Cause kStateUnknown, kNeverSeenFromInside, kNoIpv6, kOnlyRedirects, kBehindProxy;
 // For the public name, if its outages keep recurring. See downtime.h.
 extern const Cause kOftenDown, kFailsOften;
+// Likewise for a site, a resolver, a check and a tunnel.
+extern const Cause kActiveSiteOftenFails, kSiteOftenFails, kSiteFailsOften, kStandbyOftenNotReady, kResolverFailsOften,
+    kPagingCheckOftenFails, kCheckFailsOften, kTunnelOftenDown;
 // For a check.
-extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kCheckFailsOften,
-    kDependencyFails, kCertificateOverdue;
+extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kDependencyFails,
+    kCertificateOverdue;
 // For the exporter's other sources.
-extern const Cause kTunnelDown, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
+extern const Cause kTunnelDown, kTunnelTooNarrow, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
 // For an authoritative name server that differs from another one.
 extern const Cause kNameServerKeepsFailedSite, kNameServerLacksName, kNameServerDisagrees, kNameServerFails;
 // For each authoritative name server, while caches or other servers still serve the clients.

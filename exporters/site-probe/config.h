@@ -81,6 +81,7 @@ struct PingCheck {
   int bytes = 8;                    // The payload size. A packet above the default must not be fragmented.
   int ttl = 0;                      // The most hops to the host, or 0 for the system's default.
   std::string source_address = {};  // An address of this host, which selects the uplink. Empty for any.
+  int counted_echoes = 1;           // How many echoes measure the loss, if there is time for them. CheckEye sets it.
   bool operator==(const PingCheck&) const = default;
 };
 

@@ -66,6 +66,8 @@ constexpr Row kRows[] = {
     {Reason::kGreetingRefused, PollOutcome::kRefusingWork, "greeting_refused",
      "responds with an error: it is starting, busy or full"},
     {Reason::kNoReply, PollOutcome::kSilent, "no_reply", "no reply in time"},
+    {Reason::kPacketTooLarge, PollOutcome::kRefusingWork, "packet_too_large",
+     "a small ping passes, but not one of the configured size: an MTU on the way may be too small"},
     {Reason::kDnsError, PollOutcome::kRefusingWork, "dns_error", "the DNS server responds with an error"},
     {Reason::kDnsDeniesAll, PollOutcome::kRefusingWork, "dns_denies_all", "the DNS server has no address for any name"},
     {Reason::kDnsRefused, PollOutcome::kRejectsExporter, "dns_refused",

@@ -50,6 +50,7 @@ enum class Reason {
   kGreetingWrong,
   kGreetingRefused,
   kNoReply,  // To a ping or a DNS query.
+  kPacketTooLarge,
   // Responses of a DNS server.
   kDnsError,
   kDnsDeniesAll,

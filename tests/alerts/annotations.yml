@@ -812,7 +812,7 @@ SiteUnreachable:
 SiteVpnDown:
   dashboard: sentinel-component-health
   description: >-
-    No traffic passes through the tunnel. Replication and monitoring between the sites have stopped, and the standby
+    The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the standby
     falls behind.
 SiteVpnUnwatched:
   dashboard: sentinel-component-health

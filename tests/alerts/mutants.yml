@@ -1040,6 +1040,13 @@
    old: "ANY_ENVIRONMENT,", new: ""}
 - {rule: SiteCheckFailsOften, name: one observer is enough, old: min by, new: max by}
 - {rule: SiteCheckFailsOften, name: beside SiteDown, old: "unless on (target_site) site:up == 0", new: ""}
+- {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any share, old: "> scalar(site:failure_ratio)", new: "> 0"}
+- {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any number of outages,
+   old: "<= scalar(site:repeated_outages)", new: "< 0"}
+- {rule: SiteCheckDown, name: a pause restarts the wait, old: 'alertstate="pending"', new: 'alertstate="none"'}
+- {rule: SiteRequestsFail, name: after the failures have ended, old: "> scalar(site:recent_failure_seconds)", new: "> 1e9"}
+- {rule: "site:unreported_faults", alert: SiteNeedsAttention, name: a check that another observer judges,
+   old: "SiteCheckUnknown|SiteNobodyLooking", new: none}
 - {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
 - {rule: PiholeDegraded, name: beside PiholeDown, old: "unless on (pihole) pihole:not_resolving", new: ""}
 - {rule: SiteStandbyNotReady, name: the provider's check without an active site, old: "and on () site:active:fresh", new: ""}

@@ -59,35 +59,6 @@ tests:
             exp_annotations:
               summary: "pool fails: one address fails (10.0.0.2)"
 
-  - name: "SiteRequestsFail: a crash loop fires; one long outage and many brief ones are quiet"
-    interval: 15s
-    input_series:
-      - {series: 'ha_unavailable_seconds_total{service="site",scope="loop",instance="x"}', values: 0+7.5x60}
-      - {series: 'ha_outages_total{service="site",scope="loop",instance="x"}', values: 0+0.25x60}
-      - {series: 'ha_unavailable_seconds_total{service="site",scope="once",instance="x"}', values: 0+15x60}
-      - {series: 'ha_outages_total{service="site",scope="once",instance="x"}', values: 0x4 1x56}
-      - {series: 'ha_unavailable_seconds_total{service="site",scope="brief",instance="x"}', values: 0+1x60}
-      - {series: 'ha_outages_total{service="site",scope="brief",instance="x"}', values: 0+0.25x60}
-    alert_rule_test:
-      - {eval_time: 3m, alertname: SiteRequestsFail}
-      - eval_time: 12m
-        alertname: SiteRequestsFail
-        exp_alerts:
-          - exp_labels: {target_site: loop, severity: critical, priority: P1, component: site, site: loop}
-            exp_annotations:
-              summary: "loop: at least 50% of the requests fail, and others are served"
-
-  - name: "SiteCheckFailsOften: a crash loop fires; one restart is quiet"
-    interval: 15s
-    input_series:
-      - series: 'site_check_up{target_site="none",check="loop",instance="x"}'
-        values: 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3 1x3 0x3
-      - {series: 'site_check_up{target_site="none",check="once",instance="x"}', values: 1x20 0x20 1x30}
-    promql_expr_test:
-      - eval_time: 15m
-        expr: 'count by (check) (ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"})'
-        exp_samples: [{labels: '{check="loop"}', value: 1}]
-
   - name: "SiteCheckDown: only a marked check pages; quiet if another observer is served or its result is missing; resolves"
     interval: 15s
     input_series:
@@ -231,7 +202,7 @@ tests:
         exp_alerts:
           - exp_labels: {target_site: home, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
-              summary: "home: at least 20% of the requests fail, and others are served (the connection was reset)"
+              summary: "home: 20% of the recent requests have failed, and others were served (the connection was reset)"
 
   - name: "SiteNobodyLooking: a paging check is unknown; one that is new, fails or does not page is quiet"
     interval: 15s

@@ -132,7 +132,7 @@ tests:
         exp_alerts:
           - exp_labels: {target_site: home, severity: critical, priority: P1, component: site, site: home}
             exp_annotations:
-              summary: "home: at least 20% of the requests fail, and others are served"
+              summary: "home: 20% of the recent requests have failed, and others were served"
       - {eval_time: 10m, alertname: SiteRequestsFail}
 
   - name: "SiteSlow: fires after five minutes above the objective, if no observer gets answers sooner; missing, and a site

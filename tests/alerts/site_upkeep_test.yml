@@ -140,26 +140,3 @@ tests:
           - exp_labels: {target_site: none, site: none, severity: warning, priority: P2, component: site}
             exp_annotations:
               summary: "a certificate expires in 3d 0h 0m 0s; checks: mail, wiki"
-
-  - name: "SiteCheckFailsOften: a fires after two minutes and resolves; b boundary, c passes for another observer, d is on a site
-      that is down, e fails always, and the provider's check and missing ones are quiet"
-    interval: 15s
-    input_series:
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="a"}', values: 0.25x16 0x40}
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="b"}', values: 0.05x60}
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="c",instance="x"}', values: 0.25x60}
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="c",instance="y"}', values: 0x60}
-      - {series: 'site_check_failure_low_ratio{target_site="cloud",check="d"}', values: 0.25x60}
-      - {series: 'ha_service_up{service="site",scope="cloud"}', values: 0x60}
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="e"}', values: 0.25x60}
-      - {series: 'ALERTS{alertname="SiteDependencyDown",alertstate="firing",target_site="home",check="e"}', values: 1x60}
-      - {series: 'site_check_failure_low_ratio{target_site="home",check="provider"}', values: 0.25x60}
-    alert_rule_test:
-      - {eval_time: 105s, alertname: SiteCheckFailsOften}
-      - eval_time: 2m
-        alertname: SiteCheckFailsOften
-        exp_alerts:
-          - exp_labels: {target_site: home, check: a, site: home, severity: warning, priority: P2, component: site}
-            exp_annotations:
-              summary: "home: at least 25% of the attempts of a fail"
-      - {eval_time: 8m, alertname: SiteCheckFailsOften}

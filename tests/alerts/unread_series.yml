@@ -4,7 +4,6 @@
 # These can signal harm. The text says what acts on the same evidence, or why nothing should.
 explained:
   ha_{outages,short_failures}_total: Rules read the outages themselves. A short failure is too short to act on.
-  ha_recent_outages: The exporters judge repeated outages themselves, and report a cause.
   ha_{change,last_failover}_{lost,outage}_*: Alerts read the lower bounds, which cannot be wrong. Reports use these.
   ha_last_outage_high_seconds: Alerts read the lower bound.
   ha_last_look_timestamp_seconds: An old poll makes ha_service_up absent, which the NobodyLooking alerts report.

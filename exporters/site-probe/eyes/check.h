@@ -69,6 +69,8 @@ void JudgeTrust(const TlsOptions& tls, CheckResult& result);
 DnsResult QueryAddresses(const DnsServer& server, const std::string& name, const NetworkPolicy& network,
                          const Deadline& deadline, bool* edns = nullptr);
 
+// Echoes that have a reply are this far apart, because many firewalls admit only one a second.
+inline constexpr Duration kEchoSpacing = std::chrono::milliseconds(1100);
 // Pings the first of these addresses, and if that fails, the first one of the other IP version.
 CheckResult PingAny(const std::vector<std::string>& addresses, const PingCheck& check, const Deadline& deadline);
 // Whether these bytes, without their IP header, are the reply to the echo request with this number.

@@ -9,6 +9,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kConfirmFailureAfter = 30s;
+constexpr int kPollsAfterLoss = 120;
 
 }  // namespace
 
@@ -37,6 +38,17 @@ Instant CheckEye::NextPoll(const CheckResult& result, Instant begin) const {
   return first_failure ? std::min(regular, begin + kConfirmFailureAfter) : regular;
 }
 
+// One echo is enough for a healthy host. After a loss, more of them make its share precise.
+CheckResult CheckEye::TryCheck(const Deadline& deadline) {
+  if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network_, deadline, &connection_);
+  CheckOptions ping = check_;
+  if (lossy_polls_ > 0)
+    std::get<PingCheck>(ping.what).counted_echoes = static_cast<int>(check_.interval / kEchoSpacing);
+  CheckResult result = Try(ping, network_, deadline);
+  lossy_polls_ = result.lost_ratio > 0 ? kPollsAfterLoss : std::max(0, lossy_polls_ - 1);
+  return result;
+}
+
 void CheckEye::TryOtherAddress(const std::string& served, const Deadline& deadline) {
   const auto* http = std::get_if<HttpCheck>(&check_.what);
   const bool is_direct = http != nullptr ? !http->proxy : !std::holds_alternative<DnsCheck>(check_.what);
@@ -57,7 +69,7 @@ Next CheckEye::Look(const Deadline& deadline) {
   if (server_fails && last_begin_ && begin - *last_begin_ < kProviderBackoffIntervals * check_.interval)
     return {.status = {}, .at = begin + std::min<Duration>(check_.interval, 1s), .tried = false};
 
-  CheckResult result = Try(check_, network_, deadline, &connection_);
+  CheckResult result = TryCheck(deadline);
   Next next{result.ToStatus(), NextPoll(result, begin)};
   last_begin_ = begin;
   last_failed_ = !result.passed();

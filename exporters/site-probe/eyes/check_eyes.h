@@ -150,6 +150,7 @@ class CheckEye : public Collector {
 
  private:
   Instant NextPoll(const CheckResult& result, Instant begin) const;
+  CheckResult TryCheck(const Deadline& deadline);
   void TryOtherAddress(const std::string& served, const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
@@ -160,6 +161,7 @@ class CheckEye : public Collector {
   const PollSchedule schedule_{site_ + " " + check_.name};
   bool scheduled_ = false;
   bool last_failed_ = false;
+  int lossy_polls_ = 0;  // For so many more polls, a ping counts several echoes.
   std::optional<Instant> last_begin_;
   KeptConnection connection_{.resumes = true};
   OtherAddresses other_addresses_;

@@ -8,13 +8,23 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <array>
+#include <bitset>
 
 #include "common/net/net.h"
 #include "exporters/site-probe/eyes/check.h"
 
 namespace {
 
-constexpr int kTries = 3;
+constexpr unsigned short kTries = 3;
+constexpr int kBytesThatAlwaysFit = 500;
+constexpr Duration kShortestWaitForEcho = std::chrono::milliseconds(600);
+
+struct PingReplies {
+  Instant first;
+  Duration round_trip;
+  double lost_ratio = 0;
+};
 
 struct EchoPeer {
   sockaddr_storage address{};
@@ -59,9 +69,54 @@ absl::Status ApplyPingOptions(const Socket& socket, bool v6, const PingCheck& ch
   return absl::FailedPreconditionError("this host cannot send a ping from " + check.source_address);
 }
 
-// Measures the round trip to a numeric address. The request is repeated after one third and two thirds of the time, so
-// one lost packet is no failure. DeadlineExceeded means no reply, Unavailable no route, and any other error is local.
-absl::StatusOr<Duration> Ping(const std::string& address, const PingCheck& check, const Deadline& deadline) {
+// How many echoes fit into this time.
+int EchoesWithin(Duration time) {
+  return 1 + static_cast<int>(std::clamp<Duration::rep>((time - kShortestWaitForEcho) / kEchoSpacing, 0, kTries - 1));
+}
+
+// The request is repeated after one third and two thirds of the time, so one lost packet is no failure. The loss is
+// that of the first `counted` echoes, whatever happens to them. Counting until the first reply would understate it.
+absl::StatusOr<PingReplies> ExchangeEchoes(const Socket& socket, bool v6, const PingCheck& check,
+                                           const std::string& what, const Deadline& deadline) {
+  const Duration share = deadline.Left() / kTries;
+  const int counted = std::clamp(check.counted_echoes, 1, EchoesWithin(deadline.Left()));
+  std::array<Instant, kTries> sent;
+  std::bitset<kTries> answered;
+  std::optional<PingReplies> replies;
+  for (unsigned short number = 0; number < (replies ? counted : kTries); ++number) {
+    const std::string request = EchoRequest(v6, number, check.bytes);
+    sent.at(number) = Clock::now();
+    if (send(socket.fd(), request.data(), request.size(), MSG_NOSIGNAL) < 0 && !replies) {
+      if (errno == EMSGSIZE) return absl::UnavailableError(what + ": packets of this size exceed the path MTU");
+      return SystemError(what, errno);
+    }
+    const auto wait_for_reply = [&] {
+      if (!replies && number + 1 == kTries) return deadline.Wait(socket.fd(), POLLIN) != 0;
+      const bool is_last = number + 1 >= counted;
+      if (is_last && (answered.test(number) || answered.test(counted - 1))) return false;
+      const Duration patience = replies ? kEchoSpacing + (is_last ? 2 * replies->round_trip : Duration()) : share;
+      return deadline.AtMost(sent.at(number) + patience - Clock::now()).Wait(socket.fd(), POLLIN) != 0;
+    };
+    while (wait_for_reply()) {
+      char bytes[256];
+      const ssize_t size = recv(socket.fd(), bytes, sizeof bytes, MSG_DONTWAIT);
+      if (size < 0 && errno != EAGAIN && errno != EINTR && !replies) return SystemError(what, errno);
+      for (unsigned short i = 0; size > 0 && i <= number; ++i) {
+        if (!IsEchoReply(bytes, static_cast<std::size_t>(size), v6, i)) continue;
+        answered.set(i);
+        if (!replies) replies = {.first = Clock::now(), .round_trip = Clock::now() - sent.at(i)};
+      }
+    }
+  }
+  if (!replies) return absl::DeadlineExceededError(what + ": no response in time");
+  int lost = 0;
+  for (int i = 0; i < counted; ++i) lost += answered.test(i) ? 0 : 1;
+  replies->lost_ratio = static_cast<double>(lost) / counted;
+  return *replies;
+}
+
+// Pings a numeric address. DeadlineExceeded means no reply, Unavailable no route, and any other error is local.
+absl::StatusOr<PingReplies> Ping(const std::string& address, const PingCheck& check, const Deadline& deadline) {
   const std::string what = "ping " + address;
   const EchoPeer peer = PeerOf(address);
   if (peer.size == 0) return absl::UnavailableError(what + ": not an address");
@@ -74,25 +129,7 @@ absl::StatusOr<Duration> Ping(const std::string& address, const PingCheck& check
   if (const absl::Status applied = ApplyPingOptions(s, peer.v6(), check); !applied.ok()) return applied;
   if (connect(s.fd(), reinterpret_cast<const sockaddr*>(&peer.address), peer.size) != 0)
     return SystemError(what, errno);
-  const Duration share = (deadline.at() - Clock::now()) / kTries;
-  Instant sent[kTries];
-  for (unsigned short number = 0; number < kTries; ++number) {
-    const std::string request = EchoRequest(peer.v6(), number, check.bytes);
-    sent[number] = Clock::now();
-    const bool sent_it = send(s.fd(), request.data(), request.size(), MSG_NOSIGNAL) >= 0;
-    if (!sent_it && errno == EMSGSIZE)
-      return absl::UnavailableError(what + ": packets of this size exceed the path MTU");
-    if (!sent_it) return SystemError(what, errno);
-    const Deadline until = number + 1 == kTries ? deadline : deadline.AtMost(share);
-    while (until.Wait(s.fd(), POLLIN) != 0) {
-      char bytes[256];
-      const ssize_t n = recv(s.fd(), bytes, sizeof bytes, MSG_DONTWAIT);
-      if (n < 0 && errno != EAGAIN && errno != EINTR) return SystemError(what, errno);
-      for (unsigned short i = 0; n > 0 && i <= number; ++i)
-        if (IsEchoReply(bytes, static_cast<std::size_t>(n), peer.v6(), i)) return Clock::now() - sent[i];
-    }
-  }
-  return absl::DeadlineExceededError(what + ": no response in time");
+  return ExchangeEchoes(s, peer.v6(), check, what, deadline);
 }
 
 Reason ReasonOfPing(const absl::Status& status) {
@@ -118,15 +155,23 @@ CheckResult PingAny(const std::vector<std::string>& addresses, const PingCheck& 
   const auto other = std::ranges::find_if(
       addresses, [&](auto& address) { return IpVersionOf(address) != IpVersionOf(addresses.front()); });
   const bool has_other = other != addresses.end();
-  auto responded = Ping(result.wire.address, check, has_other ? deadline.AtMost(deadline.Left() / 2) : deadline);
-  if (!responded.ok() && has_other) {
+  const bool is_large = check.bytes > kBytesThatAlwaysFit;
+  const Deadline until = is_large ? deadline.AtMost(deadline.Left() * 3 / 4) : deadline;
+  auto replies = Ping(result.wire.address, check, has_other ? until.AtMost(until.Left() / 2) : until);
+  if (!replies.ok() && has_other) {
     result.wire.address = *other;
-    responded = Ping(*other, check, deadline);
+    replies = Ping(*other, check, until);
   }
-  result.phases[static_cast<std::size_t>(HttpPhase::kWait)] = Clock::now() - begin;
-  result.reason = ReasonOfPing(responded.status());
-  result.wire.round_trip = responded.value_or(Duration::zero());
-  if (!responded.ok()) result.detail = std::string(responded.status().message());
+  result.reason = ReasonOfPing(replies.status());
+  if (replies.ok()) {
+    result.wire.round_trip = replies->round_trip;
+    result.lost_ratio = replies->lost_ratio;
+  } else {
+    result.detail = std::string(replies.status().message());
+    const PingCheck small{.host = check.host, .ttl = check.ttl, .source_address = check.source_address};
+    if (is_large && Ping(result.wire.address, small, deadline).ok()) result.reason = Reason::kPacketTooLarge;
+  }
+  result.phases[static_cast<std::size_t>(HttpPhase::kWait)] = (replies.ok() ? replies->first : Clock::now()) - begin;
   return result;
 }
 

@@ -306,6 +306,8 @@ class SiteChecklist {
       list_.Failed("standby_serves", name + " is down, but passes the DNS provider's check.", check.polled);
     else if (site.up.IsUnknown() || !check.up.IsYes())
       list_.Unknown("standby_serves", "It is unknown whether site " + site.name + " serves users.", kSeeStatusPage);
+    else if (site.causes.empty() && site.repeated_outages)
+      list_.Unknown("standby_serves", name + " fails repeatedly.", kSeeStatusPage);
     else if (!site.causes.empty())
       list_.Unknown("standby_serves", name + " is degraded: " + std::string(site.causes.at(0).is()) + ".",
                     kSeeStatusPage);

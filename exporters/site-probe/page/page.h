@@ -11,6 +11,9 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out);
 // Adds the series of one check. This is a part of ExportMetrics().
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out);
 
+// The label `service` of checks, tunnels and anchors.
+inline constexpr char kCheckService[] = "site_check";
+
 // Values for the rows of metric tables. An empty one yields no sample.
 inline std::optional<double> IfKnown(Tri value) {
   return value.IsUnknown() ? std::nullopt : std::optional<double>(value.IsYes());

@@ -70,6 +70,9 @@ void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& o
   kCheck.Add(out, {site, name}, check);
   if (check.certificate) kCertificate.Add(out, {site, name}, *check.certificate);
   for (auto& found : check.causes) out.Add(kCheckCause, {site, name, found.cause->name, found.is(), found.who}, 1);
+  const std::string scope = ScopeOfCheck(site, name);
+  ShowDowntime(kCheckService, scope, check.downtime, {}, out);
+  if (check.repeated_outages) ShowCauses(kCheckService, scope, {*check.repeated_outages}, out);
   if (!check.fresh) return;
   if (name != kPublicCheck) out.Add(kCheckFailureRatio, {site, name}, check.failure_ratio);
   const CheckResult& last = check.last.value();

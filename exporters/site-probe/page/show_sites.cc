@@ -64,6 +64,7 @@ void ExportSite(const SiteSnapshot& site, const SitesSnapshot& snapshot, Samples
   for (auto& [address, up] : site.address_up) out.Add(kAddressUp, {site.name, address}, up);
   if (site.failure_ratio) out.Add(kFailureShare, {site.name}, *site.failure_ratio);
   ShowCauses("site", site.name, site.causes, out);
+  if (site.repeated_outages) ShowCauses("site", site.name, {*site.repeated_outages}, out);
 }
 
 const Metric kDnsActive("site_dns_active", Type::kStateSet,
@@ -162,9 +163,11 @@ const Metric kReadable("site_wireguard_source_up", Type::kGauge,
 
 void ExportWireguard(const WireguardSnapshot& wireguard, Samples& out) {
   out.Add(kReadable, wireguard.source_up);
-  for (auto& [name, up, state] : wireguard.peers) {
-    if (!up.IsUnknown()) out.Add(kTunnelUp, {name}, up.IsYes());
-    if (state) kTunnel.Add(out, {name}, *state);
+  for (auto& peer : wireguard.peers) {
+    if (!peer.up.IsUnknown()) out.Add(kTunnelUp, {peer.name}, peer.up.IsYes());
+    if (peer.state) kTunnel.Add(out, {peer.name}, *peer.state);
+    ShowDowntime(kCheckService, ScopeOfTunnel(peer.name), peer.downtime, {}, out);
+    if (peer.repeated_outages) ShowCauses(kCheckService, ScopeOfTunnel(peer.name), {*peer.repeated_outages}, out);
   }
 }
 
@@ -179,7 +182,10 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
   }
   ShowForecasts(Forecasts(snapshot), out);
   for (auto& site : snapshot.sites) ExportSite(site, snapshot, out);
-  for (auto& path : snapshot.paths) path.service.Show(snapshot.now, {}, out);
+  for (auto& path : snapshot.paths) {
+    path.service.Show(snapshot.now, {}, out);
+    if (path.repeated_outages) ShowCauses("site_path", path.resolver, {*path.repeated_outages}, out);
+  }
   const bool is_unknown = snapshot.all_clients_up.IsUnknown();
   if (is_unknown && snapshot.anchors.isolated.IsYes())
     ShowCauses("site", "all", {{&kOwnNetworkFails, "all"}}, out);
@@ -192,11 +198,14 @@ void ExportSites(const SitesSnapshot& snapshot, Samples& out) {
 
 // The ticket quotes the service "site". Unrelated checks stay out of that, because they are not one alternating fault.
 void ExportOtherFaults(const std::vector<Found>& faults, Samples& out) {
-  constexpr std::size_t kMaxFaults = 20;  // Each check has series of its own.
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    const bool is_for_ticket = faults.at(i).fault().alert == kTargetsSkipped.alert;
-    if (is_for_ticket || i < kMaxFaults)
-      ShowCauses(is_for_ticket ? "site" : "site_check", "checks", {faults.at(i)}, out);
+  // Each check has series of its own. The limit is for each alert, so that none is hidden behind the faults of another.
+  constexpr int kMaxFaultsPerAlert = 20;
+  std::map<std::string_view, int> counts;
+  for (const Found& found : faults) {
+    if (found.fault().alert == kTargetsSkipped.alert)
+      ShowCauses("site", "checks", {found}, out);
+    else if (++counts[found.fault().alert] <= kMaxFaultsPerAlert)
+      ShowCauses(kCheckService, "checks", {found}, out);
   }
 }
 

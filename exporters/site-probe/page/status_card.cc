@@ -18,7 +18,7 @@ bool MayNeedCaFile(const std::optional<CheckResult>& result) {
 }
 
 void AddCauses(const std::vector<Found>& causes, ReportCard& card) {
-  for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + std::string(found.is()) + ".");
+  for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + found.WithDetail() + ".");
   if (!causes.empty() && !causes.at(0).cause->do_now.empty())
     card.rows.emplace_back("Do now", causes.at(0).cause->do_now);
 }
@@ -223,6 +223,8 @@ ReportCard RoutingUnknownCard(const SitesSnapshot& snapshot) {
                   "SiteNobodyLooking"};
   if (const auto down = snapshot.SitesWith(false); !down.empty()) card.rows.push_back(DownSitesRow(down, snapshot));
   AddCauses(snapshot.PathCauses(Tri()), card);
+  for (auto& site : snapshot.sites)
+    if (site.up.IsYes()) AddCauses(site.causes, card);
   return card;
 }
 
@@ -230,7 +232,7 @@ ReportCard RoutingUnknownCard(const SitesSnapshot& snapshot) {
 ReportCard OtherSiteDownCard(const std::vector<std::string>& down, const SitesSnapshot& snapshot) {
   ReportCard card{Grade::kWarn,
                   snapshot.record + " is up, but site " + Joined(down) + " is down",
-                  "Clients are not affected.",
+                  "Clients are served now.",
                   {{"Why", WhySitesAreDown(snapshot)}, {"Clients", WhereClientsGo(snapshot)}},
                   "SiteStandbyNotReady"};
   if (snapshot.several_sites_in_dns) {

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "common/forecast/next_failure.h"
 #include "common/verdict/words.h"
+#include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 
@@ -42,6 +43,7 @@ std::vector<ReportCell> SiteRow(const SiteSnapshot& site, const SitesSnapshot& s
 
 // Absent if the check needs no attention.
 std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& now) {
+  if (check.repeated_outages && check.up.IsYes()) return ReportCell{check.repeated_outages->WithDetail(), true};
   if (!check.causes.empty()) {
     std::vector<std::string> addresses;
     for (auto& found : check.causes) addresses.push_back(found.who);
@@ -49,8 +51,6 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
   }
   if (!check.last) return ReportCell{"not checked yet"};
   if (!check.fresh) return ReportCell{"no recent result"};
-  if (check.fails_often())
-    return ReportCell{absl::StrFormat("at least %.0f %% of the attempts fail", 100 * check.failure_ratio), true};
   const std::optional<double> warning = check.certificate_warning_unix_seconds;
   if (warning && *warning < now.unix_seconds)
     return ReportCell{
@@ -93,24 +93,39 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, co
   return {Grade::kGood, "All checks pass", "", {}, ""};
 }
 
-// Gives the card the grade of the worst fault, and names the faults that its headline leaves out.
-void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
+void AddFaultRows(const std::vector<Found>& faults, ReportCard& card) {
   constexpr std::size_t kMaxRows = 5;
-  const std::vector<Found>& faults = snapshot.other_faults;
-  if (card.grade == Grade::kDown) return;
-  const auto is_outage = [](const std::vector<Found>& causes) { return WorstLevel(causes) == FaultLevel::kOutage; };
-  if (!faults.empty() && (card.grade == Grade::kGood || card.runbook.empty() || is_outage(faults))) {
-    if (card.grade == Grade::kGood) card.title += ", but " + faults.at(0).who + " needs attention";
-    card.grade = GradeOf(true, WorstLevel(faults));
-    card.runbook = faults.at(0).fault().runbook;
-  }
-  const bool dns_misleads = is_outage(snapshot.name_server_faults);
-  if (dns_misleads || std::ranges::any_of(snapshot.sites, is_outage, &SiteSnapshot::causes)) card.grade = Grade::kDown;
   for (std::size_t i = 0; i < faults.size() && i < kMaxRows; ++i) {
     const Found& found = faults.at(i);
     card.rows.emplace_back(found.who, Capitalised(found.WithDetail()) + ".");
-    if (!found.cause->do_now.empty()) card.rows.emplace_back("Do now", found.cause->do_now);
+    const std::pair<std::string, std::string> advice("Do now", found.cause->do_now);
+    if (!advice.second.empty() && std::ranges::count(card.rows, advice) == 0) card.rows.push_back(advice);
   }
+}
+
+// Gives the card the grade of the worst fault, and names the faults that its headline leaves out.
+void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
+  std::vector<Found> faults = snapshot.RepeatedOutages();
+  if (card.grade == Grade::kDown) {
+    // The advice on the present outage stays the only one.
+    if (!faults.empty()) card.rows.emplace_back(faults.at(0).who, Capitalised(faults.at(0).WithDetail()) + ".");
+    return;
+  }
+  faults.insert(faults.end(), snapshot.other_faults.begin(), snapshot.other_faults.end());
+  std::ranges::stable_sort(faults, std::greater(), [](const Found& found) { return found.fault().level; });
+  const auto is_outage = [](const std::vector<Found>& causes) { return WorstLevel(causes) == FaultLevel::kOutage; };
+  if (!faults.empty() && (card.grade == Grade::kGood || card.runbook.empty() || is_outage(faults))) {
+    const Found& worst = faults.at(0);
+    if (worst.cause == &kOftenDown || worst.cause == &kActiveSiteOftenFails)
+      card.title = snapshot.record + " is down again and again";
+    else if (card.grade == Grade::kGood)
+      card.title += ", but " + (worst.cause == &kFailsOften ? "fails now and then" : worst.who + " needs attention");
+    card.grade = GradeOf(true, WorstLevel(faults));
+    card.runbook = worst.fault().runbook;
+  }
+  const bool dns_misleads = is_outage(snapshot.name_server_faults);
+  if (dns_misleads || std::ranges::any_of(snapshot.sites, is_outage, &SiteSnapshot::causes)) card.grade = Grade::kDown;
+  AddFaultRows(faults, card);
 }
 
 Report SitesReport(const SitesSnapshot& snapshot) {

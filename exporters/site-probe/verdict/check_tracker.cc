@@ -4,22 +4,55 @@
 
 #include "exporters/site-probe/causes.h"
 
+namespace {
+
+// The names of the downtimes of a check. Those of the public check are the site's addresses.
+constexpr char kWholeCheck[] = "";
+constexpr char kAnyPart[] = "any part";  // It also counts a dependency or a further address that fails.
+
+// Returns what fails although the check passes, or "".
+std::string FailingPartOf(const CheckResult& result) {
+  const auto is_down = [](auto& dependency) { return !dependency.second; };
+  if (std::ranges::any_of(result.dependencies, is_down)) return std::string(kDependencyFails.is);
+  return result.failing_addresses.empty() ? "" : std::string(kOtherAddressFails.is);
+}
+
+}  // namespace
+
 void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& all) {
   name_ = options.name;
   pages_ = options.pages;
-  dependency_host_ = IsBuiltInCheck(name_) || std::holds_alternative<PingCheck>(options.what) ? "" : HostOf(options);
+  is_ping_ = std::holds_alternative<PingCheck>(options.what);
+  dependency_host_ = IsBuiltInCheck(name_) || is_ping_ ? "" : HostOf(options);
   // The board holds the next result back while the poll of a silent resolver is running.
   const Duration held_back = all.resolvers.empty() ? Duration::zero() : all.longest_path();
   stale_after_ = std::max(HoldsFor(options.interval, options.timeout), options.interval + options.timeout + held_back);
   stale_after_ = std::max(stale_after_, options.interval + 2 * options.timeout);  // See OtherAddresses.
   certificate_objective_seconds_ = all.objectives.certificate_seconds;
   failure_ratio_.Configure(options.interval);
+  // A site is polled again soon after a failure. Those polls would understate the share of one broken server of
+  // several.
+  downtimes_.Configure(options.interval, stale_after_, name_ == kPublicCheck ? options.interval * 9 / 10 : Duration());
   certificates_.Configure(options.interval);
 }
 
 void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt) {
   failure_ratio_.Add(attempt, look.address);
   certificates_.Observe(look.result, attempt.end);
+  if (attempt.result != Result::kVoid) CountDowntime(look, attempt);
+}
+
+void CheckTracker::CountDowntime(const CheckLook& look, const Attempt& attempt) {
+  const bool failed = attempt.result == Result::kFail;
+  const double failed_ratio = failed ? 1 : look.result.lost_ratio;
+  downtimes_.Add(name_ == kPublicCheck ? look.address : kWholeCheck, attempt.begin, attempt.end, failed_ratio);
+
+  const std::string part = IsBuiltInCheck(name_) ? "" : FailingPartOf(look.result);
+  if (!part.empty() || downtimes_.Has(kAnyPart))
+    downtimes_.Add(kAnyPart, attempt.begin, attempt.end, part.empty() ? failed_ratio : 1);
+  if (!part.empty()) last_failure_ = part;
+  if (failed) last_failure_ = CauseOf(look.result.reason, look.result.status).is();
+  if (is_ping_ && failed_ratio > 0) last_failure_ = "it loses packets";
 }
 
 void CheckTracker::SetResult(const CheckResult& result, Instant end, bool network_worked, const Now& now) {
@@ -54,6 +87,10 @@ std::vector<Found> CheckTracker::Causes(Instant now) const {
 }
 
 CheckSnapshot CheckTracker::Snapshot(Instant now) const {
+  auto [failing_part, downtime] = downtimes_.Worst(now);
+  const Downtime of_whole = downtimes_.Of(kWholeCheck, now);
+  const bool fails_partly =
+      failing_part == kAnyPart && of_whole.frequency == Frequency::kRare && downtime.frequency != Frequency::kRare;
   return {.name = name_,
           .up = Up(now),
           .last = last_.Last() ? std::optional(*last_.Last()) : std::nullopt,
@@ -68,7 +105,12 @@ CheckSnapshot CheckTracker::Snapshot(Instant now) const {
           .failures = failures_,
           .causes = Causes(now),
           .dependency_host = dependency_host_,
-          .pages = pages_};
+          .pages = pages_,
+          .is_ping = is_ping_,
+          .downtime = name_ == kPublicCheck || fails_partly ? downtime : of_whole,
+          .failing_part = failing_part,
+          .fails_partly = fails_partly,
+          .last_failure = last_failure_};
 }
 
 void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks) {

@@ -3,26 +3,22 @@
 #include <algorithm>
 
 #include "exporters/site-probe/causes.h"
+#include "exporters/site-probe/verdict/repeated_outages.h"
 
 namespace {
-
-// Without a known active site, clients are assumed to use the preferred one.
-bool ReceivesClients(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
-  if (!snapshot.active_site().empty()) return site.name == snapshot.active_site();
-  return snapshot.several_sites_in_dns || &site == &snapshot.sites.front();
-}
 
 const Cause& FaultOfSite(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   if (site.up.IsUnknown()) return kStateUnknown;
   if (snapshot.SitesWith(false).size() == snapshot.sites.size()) return kAllSitesDown;
-  if (ReceivesClients(site, snapshot)) return kActiveSiteDown;
+  if (snapshot.ReceivesClients(site)) return kActiveSiteDown;
   return snapshot.FailedOverFrom(site.name) ? kFormerSiteDown : kStandbyNotReady;
 }
 
 std::optional<Found> FaultOfOwnCheck(const CheckSnapshot& check) {
-  if (check.causes.empty()) return check.fails_often() ? std::optional(Found{&kCheckFailsOften}) : std::nullopt;
+  if (check.causes.empty()) return std::nullopt;
   Found why = check.causes.front();
-  if (check.up.IsUnknown()) why.judged_as = check.pages ? &kStateUnknown : &kCheckIsUnknown;
+  const Cause* unknown = why.cause == &kOwnNetworkFails ? &kAnchorFails : &kCheckIsUnknown;
+  if (check.up.IsUnknown()) why.judged_as = check.pages ? &kStateUnknown : unknown;
   if (check.up.IsNo() && check.pages) why.judged_as = &kPagingCheckFails;
   return why;
 }
@@ -38,15 +34,24 @@ std::optional<Found> FaultOfProviderCheck(const SiteSnapshot& site, const SitesS
   }
   if (check.up.IsUnknown()) return FaultOfOwnCheck(check);
   if (check.up.IsYes()) return std::nullopt;
-  const bool is_standby = !snapshot.active_site().empty() && site.name != snapshot.active_site();
-  return Found{is_standby ? &kStandbyNotReady : &kProviderCheckFails};
+  return Found{snapshot.IsStandby(site) ? &kStandbyNotReady : &kProviderCheckFails};
 }
+
+const Cause* FaultOfTunnel(bool drops_large_packets) { return drops_large_packets ? &kTunnelTooNarrow : &kTunnelDown; }
 
 // A tunnel and the check that tests it have one ticket.
 void BlameTunnels(const WireguardOptions& wireguard, SiteSnapshot& site) {
   for (auto& peer : wireguard.peers)
     for (auto& check : site.checks)
-      if (site.name == peer.target_site && check.name == peer.check && check.up.IsNo()) check.causes = {{&kTunnelDown}};
+      if (site.name == peer.target_site && check.name == peer.check && check.up.IsNo())
+        check.causes = {{FaultOfTunnel(check.last->reason == Reason::kPacketTooLarge)}};
+}
+
+// Between two failures, the alerts quote the last one.
+void RecallLastFailures(std::vector<CheckSnapshot>& checks) {
+  for (auto& check : checks)
+    if (check.repeated_outages && check.causes.empty() && check.up.IsYes())
+      check.causes = {{.cause = &kCheckFailsOften, .wording = check.last_failure}};
 }
 
 std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot& snapshot) {
@@ -55,23 +60,29 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
   const auto add_any = [&](const std::optional<Found>& found, const std::string& who) {
     if (found) faults.push_back({found->cause, who, found->judged_as, found->wording});
   };
+  // One more of a check's repeated outages is no further fault, unless it is worse.
+  const auto add_of_check = [&](const std::optional<Found>& found, const CheckSnapshot& check, const std::string& who) {
+    const std::optional<Found>& repeated = check.repeated_outages;
+    if (found && (!repeated || found->fault().level > repeated->fault().level)) add_any(found, who);
+  };
   const auto add_check = [&](const CheckSnapshot& check, const std::string& who) {
-    if (!IsBuiltInCheck(check.name)) add_any(FaultOfOwnCheck(check), who);
+    if (!IsBuiltInCheck(check.name)) add_of_check(FaultOfOwnCheck(check), check, who);
     const auto is_down = [](auto& dependency) { return !dependency.second; };
-    if (check.up.IsYes() && std::ranges::any_of(check.last->dependencies, is_down)) add(&kDependencyFails, who);
+    if (check.up.IsYes() && std::ranges::any_of(check.last->dependencies, is_down))
+      add_of_check(Found{&kDependencyFails}, check, who);
     const std::optional<double> warning = check.certificate_warning_unix_seconds;
     if (warning && *warning < snapshot.now.unix_seconds) add(&kCertificateOverdue, who);
   };
   for (auto& site : snapshot.sites) {
     add_any(FaultOfProviderCheck(site, snapshot), site.name);
     if (site.up.IsNo()) continue;  // That explains its checks.
-    for (auto& check : site.checks) add_check(check, site.name + "/" + check.name);
+    for (auto& check : site.checks) add_check(check, ScopeOfCheck(site.name, check.name));
   }
   for (auto& check : snapshot.standalone_checks) add_check(check, check.name);
   if (snapshot.wireguard) {
     if (!snapshot.wireguard->source_up) add(&kTunnelsUnwatched, "wireguard");
     for (auto& peer : snapshot.wireguard->peers)
-      if (peer.up.IsNo()) add(&kTunnelDown, peer.name);
+      if (peer.up.IsNo()) add(FaultOfTunnel(peer.drops_large_packets), peer.name);
   }
   for (auto& [anchor, up] : snapshot.anchors.up)
     if (!up) add(&kAnchorFails, anchor);
@@ -88,8 +99,12 @@ void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot) {
     if (site.up.IsYes()) continue;
     for (Found& found : site.causes) found.judged_as = &FaultOfSite(site, snapshot);
   }
-  const bool any_serves = std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
+  const bool any_serves = snapshot.all_clients_up.IsYes() ||
+                          std::ranges::any_of(snapshot.paths, [](auto& path) { return path.up.IsYes(); });
   for (auto& path : snapshot.paths)
     if (path.cause != nullptr) path.judged_as = path.up.IsNo() ? &FaultOfPath(*path.cause, any_serves) : &kStateUnknown;
+  FindRepeatedOutages(options, snapshot);
   snapshot.other_faults = OtherFaults(options, snapshot);
+  for (auto& site : snapshot.sites) RecallLastFailures(site.checks);
+  RecallLastFailures(snapshot.standalone_checks);
 }

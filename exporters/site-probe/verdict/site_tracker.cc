@@ -2,8 +2,16 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
+#include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/services.h"
+
+namespace {
+
+constexpr double kToleratedFailureRatio = 0.05;  // The alert rules use the same threshold by default.
+
+}  // namespace
 
 void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   service_.Configure(SiteServiceOptions(all, site.name));
@@ -65,8 +73,11 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
     const Found why = own != address_failures_.end() ? own->second : CauseOf(Reason::kDnsForeign);
     site.causes.push_back({why.cause, address, &kAddressFails, why.wording});
   }
-  if (site.public_check().fails_often()) {
-    site.causes.push_back({&kSomeRequestsFail, name()});
+  if (site.public_check().failure_ratio > kToleratedFailureRatio) {
+    const Downtime& downtime = site.public_check().downtime;
+    const std::string share =
+        absl::StrFormat("%.0f %% of the last %s", 100 * downtime.ratio.value_or(0), InWords(downtime.window_seconds));
+    site.causes.push_back({.cause = &kSomeRequestsFail, .who = name(), .detail = share});
     if (last_failure_)
       site.causes.push_back({last_failure_->cause, name(), &kSomeRequestsFail, last_failure_->wording});
   }

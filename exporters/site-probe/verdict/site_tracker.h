@@ -13,6 +13,7 @@
 #include "common/verdict/tri.h"
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/evidence.h"
+#include "exporters/site-probe/verdict/downtimes.h"
 #include "exporters/site-probe/verdict/failure_streak.h"
 #include "exporters/site-probe/verdict/named_list.h"
 #include "exporters/site-probe/verdict/snapshot.h"
@@ -46,7 +47,8 @@ class CheckTracker {
  public:
   void Configure(const CheckOptions& options, const SitesOptions& all);
 
-  // Takes every attempt, at whichever address, for the failure ratio and the certificates. `attempt` is what it proves.
+  // Takes every attempt, at whichever address, for the shares of failures and the certificates. `attempt` is what it
+  // proves.
   void CountAttempt(const CheckLook& look, const Attempt& attempt);
   // Takes the result that describes the check as a whole. If it is a timeout during a failure of the exporter's own
   // network, the state of the check becomes unknown instead.
@@ -56,12 +58,18 @@ class CheckTracker {
   Tri Up(Instant now) const;
   CheckSnapshot Snapshot(Instant now) const;
 
+  const std::string& name() const { return name_; }
+  const Downtimes& downtimes() const { return downtimes_; }
+  Downtimes& downtimes() { return downtimes_; }
+
  private:
+  void CountDowntime(const CheckLook& look, const Attempt& attempt);
   std::vector<Found> Causes(Instant now) const;
 
   std::string name_;
   std::string dependency_host_;
   bool pages_ = false;
+  bool is_ping_ = false;
   Duration stale_after_{};
   double certificate_objective_seconds_ = 0;
   Seen<CheckResult> last_;
@@ -69,6 +77,8 @@ class CheckTracker {
   std::optional<double> passed_unix_seconds_;
   FailureCounts failures_;
   FailureWindow failure_ratio_;
+  Downtimes downtimes_;
+  std::string last_failure_;
   RecentCertificates certificates_;
 };
 
@@ -122,6 +132,8 @@ class SiteTracker {
   const Service& service() const { return service_; }
   Service& service() { return service_; }
   const CheckList& checks() const { return checks_; }
+  CheckList& checks() { return checks_; }
+  const std::optional<Found>& last_failure() const { return last_failure_; }
   std::optional<double> declared_unix_seconds() const { return declared_unix_seconds_; }
   // Whether the site is down, or recovered so recently that DNS may still react to the outage. `cached_seconds` allows
   // for a cache that keeps responses longer than the record's TTL.

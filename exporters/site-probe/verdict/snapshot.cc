@@ -7,6 +7,27 @@ const SiteSnapshot* SitesSnapshot::FindSite(const std::string& name) const {
   return site == sites.end() ? nullptr : &*site;
 }
 
+bool SitesSnapshot::ReceivesClients(const SiteSnapshot& site) const {
+  if (!active_site().empty()) return site.name == active_site();
+  return several_sites_in_dns || &site == &sites.front();
+}
+
+std::vector<Found> SitesSnapshot::RepeatedOutages() const {
+  std::vector<Found> faults;
+  const auto add = [&](const std::optional<Found>& fault, const std::string& who) {
+    if (fault) faults.emplace_back(*fault).who = who;
+  };
+  add(all_clients.RepeatedOutages(now), record);
+  for (auto& site : sites) add(site.repeated_outages, site.name);
+  for (auto& path : paths) add(path.repeated_outages, path.resolver);
+  for (auto& site : sites)
+    for (auto& check : site.checks) add(check.repeated_outages, ScopeOfCheck(site.name, check.name));
+  for (auto& check : standalone_checks) add(check.repeated_outages, check.name);
+  if (wireguard)
+    for (auto& peer : wireguard->peers) add(peer.repeated_outages, ScopeOfTunnel(peer.name));
+  return faults;
+}
+
 std::vector<std::string> SitesSnapshot::SitesWith(Tri up) const {
   std::vector<std::string> names;
   for (auto& site : sites)

@@ -29,10 +29,19 @@ struct CheckSnapshot {
   std::vector<Found> causes = {};    // Why it fails, is unknown, or needs attention. `who` is an address or empty.
   std::string dependency_host = {};  // The checked host. Empty for a ping and for the built-in checks.
   bool pages = false;
-
-  // The alert rules use the same threshold by default.
-  bool fails_often() const { return failure_ratio > 0.05; }
+  bool is_ping = false;
+  Downtime downtime = {};
+  // For the public check, `downtime` is that of this address. For any other, it may be that of the dependencies and
+  // further addresses, if only those fail repeatedly.
+  std::string failing_part = {};
+  bool fails_partly = false;
+  std::string last_failure = {};  // In words. Empty if this process has seen none.
+  std::optional<Found> repeated_outages = {};
 };
+
+// The label `scope` of the series on recent failures.
+inline std::string ScopeOfCheck(const std::string& site, const std::string& check) { return site + "/" + check; }
+inline std::string ScopeOfTunnel(const std::string& peer) { return "tunnel to " + peer; }
 
 // When the DNS provider should remove a failing site from the record, according to its own settings.
 struct FailoverDeadline {
@@ -54,6 +63,7 @@ struct SiteSnapshot {
   std::optional<double> failure_ratio = {};          // Of the public check, while the site is monitored.
   std::optional<double> declared_unix_seconds = {};  // When its last outage had lasted long enough to count.
   std::optional<FailoverDeadline> failover_deadline = {};
+  std::optional<Found> repeated_outages = {};
 
   const CheckSnapshot& public_check() const { return checks[0]; }
   const CheckSnapshot& provider_check() const { return checks[1]; }
@@ -78,6 +88,7 @@ struct PathSnapshot {
   Tri up;
   const Cause* cause = nullptr;      // The cause of the last request that did not pass.
   const Cause* judged_as = nullptr;  // As in Found.
+  std::optional<Found> repeated_outages = {};
 };
 
 // The timeline of the last change of the record, in Unix seconds. A phase that was not observed is absent.
@@ -106,6 +117,9 @@ struct WireguardSnapshot {
     std::string name;
     Tri up;
     std::optional<WireguardPeerState> state;
+    bool drops_large_packets = false;
+    Downtime downtime = {};
+    std::optional<Found> repeated_outages = {};
   };
   bool source_up = false;
   std::vector<Peer> peers;
@@ -145,8 +159,13 @@ struct SitesSnapshot {
   bool FailedOverFrom(const std::string& site) const {
     return failovers.last && failovers.last->first_failure && failovers.last->from == site;
   }
+  // Without a known active site, clients are assumed to use the preferred one.
+  bool ReceivesClients(const SiteSnapshot& site) const;
+  bool IsStandby(const SiteSnapshot& site) const { return !active_site().empty() && site.name != active_site(); }
   // The names of the sites that are up, down or unknown.
   std::vector<std::string> SitesWith(Tri up) const;
   // The causes of the client paths that are down or unknown.
   std::vector<Found> PathCauses(Tri up) const;
+  // The repeated outages of everything, each with its name for the status page.
+  std::vector<Found> RepeatedOutages() const;
 };

@@ -8,6 +8,10 @@
 
 namespace {
 
+constexpr Duration kDowntimeSaveInterval = std::chrono::seconds(15);  // Hundreds of checks may fail in turn.
+constexpr Duration kTunnelPollInterval = std::chrono::seconds(10);
+constexpr char kTunnelsScope[] = "tunnels";
+
 // Only a missing response can be the fault of the exporter's network. A server that refuses has received the request.
 bool GotNoResponse(const SiteEvidence& evidence) {
   if (auto* check = std::get_if<CheckLook>(&evidence.observation))
@@ -49,6 +53,7 @@ void Sites::Configure(SitesOptions options) {
   for (auto& site : options_.sites) sites_.Find(site.name)->Configure(options_, site);
   ConfigureChecks(options_.checks, options_, standalone_checks_);
   clients_.Configure(options_);
+  tunnel_downtimes_.Configure(kTunnelPollInterval, 3 * kTunnelPollInterval);
   routing_.Configure(options_);
   name_servers_.Configure(options_);
   failovers_.KeepResolvers(options_.resolvers);
@@ -78,9 +83,27 @@ void Sites::Step(SiteEvidence evidence, const Now& now) {
   } else if (auto* clock = std::get_if<ClockLook>(&observation)) {
     clocks_.Observe(*clock, evidence.end);
   } else if (auto* wireguard = std::get_if<WireguardLook>(&observation)) {
-    wireguard_.Observe(*wireguard, now);
+    ObserveTunnels(*wireguard, now);
   }
   EvaluatePending(now);
+}
+
+void Sites::ObserveTunnels(const WireguardLook& look, const Now& now) {
+  wireguard_.Observe(look, now);
+  const int revision = tunnel_downtimes_.revision();
+  for (auto& peer : options_.wireguard.peers) {
+    const Tri up = wireguard_.Up(peer.public_key, now);
+    if (peer.check.empty() && !up.IsUnknown()) tunnel_downtimes_.Add(peer.name, now.at, now.at, up.IsNo() ? 1 : 0);
+  }
+  NoteDowntimes(tunnel_downtimes_.revision() != revision, now.at);
+}
+
+void Sites::NoteDowntimes(bool has_changed, Instant now) {
+  has_unsaved_downtime_ = has_unsaved_downtime_ || has_changed;
+  if (!has_unsaved_downtime_ || now < next_downtime_save_) return;
+  has_unsaved_downtime_ = false;
+  next_downtime_save_ = now + kDowntimeSaveInterval;
+  ++downtime_revision_;
 }
 
 void Sites::EvaluatePending(const Now& now) {
@@ -101,11 +124,16 @@ void Sites::Evaluate(const Look& times, const CheckLook& look, bool network_work
   const bool belongs_to_site = site != nullptr && site->checks().Find(look.check) != nullptr;
   if (standalone == nullptr && !belongs_to_site) return;  // A reload has removed it.
   const Attempt attempt{reachability_.Observe(look, {network_worked, ServedByProxy()}), times.begin, times.end};
+  const Downtimes& downtimes = (standalone != nullptr ? standalone : site->checks().Find(look.check))->downtimes();
+  const int revision = downtimes.revision();
   if (standalone != nullptr) {
     standalone->CountAttempt(look, attempt);
-    return standalone->SetResult(look.result, attempt.end, network_worked, now);
+    standalone->SetResult(look.result, attempt.end, network_worked, now);
+  } else {
+    site->Observe(look, attempt, network_worked, now);
   }
-  site->Observe(look, attempt, network_worked, now);
+  NoteDowntimes(downtimes.revision() != revision, now.at);
+  if (standalone != nullptr) return;
   if (attempt.result == Result::kOk && look.site != options_.observer_site) anchors_.NoteOutsideResponse(times.begin);
   if (look.check == kProviderCheck) provider_.Observe(look.site, attempt, look.result.rejected());
 }
@@ -178,8 +206,10 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
     SiteSnapshot& site = snapshot.sites.emplace_back(sites_.Find(options.name)->Snapshot(options, now));
     site.failover_deadline = provider_.DeadlineOf(site.name, now);
     if (site.up.IsYes()) continue;
-    if (const auto why = reachability_.Explain(site, ServedByProxy()))
-      site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
+    std::optional<Found> why = reachability_.Explain(site, ServedByProxy());
+    // An outage outlasts a success or two.
+    if (!why && site.up.IsNo()) why = sites_.Find(site.name)->last_failure().value_or(Found{&kActiveSiteDown});
+    if (why) site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
   }
   for (auto& check : standalone_checks_) snapshot.standalone_checks.push_back(check.Snapshot(now.at));
   for (auto& resolver : routing_.resolvers()) snapshot.resolvers.push_back(resolver.Snapshot(now.at));
@@ -202,7 +232,12 @@ WireguardSnapshot Sites::TunnelSnapshot(const Now& now) const {
     // A check through the tunnel proves more than WireGuard's counters.
     Tri up = peer.check.empty() ? Tri() : sites_.Find(peer.target_site)->checks().Find(peer.check)->Up(now.at);
     if (up.IsUnknown()) up = wireguard_.Up(peer.public_key, now);
-    snapshot.peers.push_back({peer.name, up, wireguard_.StateOf(peer.public_key)});
+    const std::optional<CheckResult> last = SnapshotOfCheck(peer.target_site, peer.check, now.at).last;
+    snapshot.peers.push_back({.name = peer.name,
+                              .up = up,
+                              .state = wireguard_.StateOf(peer.public_key),
+                              .drops_large_packets = last && last->reason == Reason::kPacketTooLarge,
+                              .downtime = tunnel_downtimes_.Of(peer.name, now.at)});
   }
   return snapshot;
 }
@@ -215,21 +250,40 @@ std::vector<const Service*> Sites::Services() const {
 }
 
 int Sites::DetailsRevision() const {
-  return failovers_.saved_revision() + reachability_.saved_revision() + name_servers_.saved_revision();
+  return failovers_.saved_revision() + reachability_.saved_revision() + name_servers_.saved_revision() +
+         downtime_revision_;
 }
 
-JsonObject Sites::SaveDetails(const Now&) const {
+JsonObject Sites::SaveDetails(const Now& now) const {
   JsonObject details = reachability_.Save();
   details.emplace_back("phases", failovers_.Save());
   details.emplace_back("lagging_name_servers", name_servers_.Save());
+  std::vector<std::pair<std::string, const Downtimes*>> downtimes = {{kTunnelsScope, &tunnel_downtimes_}};
+  for (auto& site : sites_)
+    for (auto& check : site.checks())
+      downtimes.emplace_back(ScopeOfCheck(site.name(), check.name()), &check.downtimes());
+  for (auto& check : standalone_checks_)
+    downtimes.emplace_back(ScopeOfCheck(kNoSite, check.name()), &check.downtimes());
+  details.emplace_back("downtimes", SaveDowntimes(downtimes, now.at));
   return details;
 }
 
-void Sites::RestoreDetails(JsonView file, const Now&) {
+void Sites::RestoreDetails(JsonView file, const Now& now) {
   failovers_.Restore(file["phases"]);
   failovers_.KeepResolvers(options_.resolvers);
   name_servers_.Restore(file["lagging_name_servers"]);
   name_servers_.Configure(options_);
   reachability_.Restore(file);
   reachability_.Configure(options_);
+
+  const std::optional<Instant> saved_at = SavedAt(file, now);
+  if (!saved_at) return;
+  std::map<std::string, Downtimes*, std::less<>> downtimes = {{kTunnelsScope, &tunnel_downtimes_}};
+  for (auto& site : sites_)
+    for (auto& check : site.checks()) downtimes[ScopeOfCheck(site.name(), check.name())] = &check.downtimes();
+  for (auto& check : standalone_checks_) downtimes[ScopeOfCheck(kNoSite, check.name())] = &check.downtimes();
+  for (JsonView saved : file["downtimes"].Items()) {
+    const auto found = downtimes.find(saved["scope"].String().value_or(""));
+    if (found != downtimes.end()) found->second->Restore(saved["parts"], *saved_at);
+  }
 }

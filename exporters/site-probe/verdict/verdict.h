@@ -130,6 +130,9 @@ class Sites final : public ServiceVerdict {
   void EvaluatePending(const Now& now);
   void Evaluate(const Look& times, const CheckLook& look, bool network_worked, const Now& now);
   void Evaluate(const Look& times, const PathLook& look, bool network_worked, const Now& now);
+  void ObserveTunnels(const WireguardLook& look, const Now& now);
+  // Has the state file written soon if a Downtimes has changed.
+  void NoteDowntimes(bool has_changed, Instant now);
   // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
   bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
   bool ServedByProxy() const;
@@ -153,6 +156,11 @@ class Sites final : public ServiceVerdict {
   CheckList standalone_checks_;
   ClientAvailability clients_;
   WireguardTracker wireguard_;
+  Downtimes tunnel_downtimes_;  // By peer, for those without a check.
+
+  bool has_unsaved_downtime_ = false;
+  Instant next_downtime_save_ = Instant::min();
+  int downtime_revision_ = 0;
 
   Routing routing_;
   NameServers name_servers_;

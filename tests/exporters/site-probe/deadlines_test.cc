@@ -29,8 +29,8 @@ TEST(Deadlines, ATimeoutWaitsTenSecondsAtMostForTheAnchors) {
   EXPECT_EQ(reason_at(12.1), Reason::kNoAnswer);
 }
 
-// SiteCheckFailsOften fires once the share has been above its threshold for two more minutes.
-TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinThreeMinutes) {
+// SiteCheckFailsOften fires once the exporter has reported the fault for two minutes.
+TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinFourMinutes) {
   const SitesOptions options = TwoSites();
   for (unsigned seed = 0; seed < 20; ++seed) {
     std::mt19937 random(seed);
@@ -38,8 +38,8 @@ TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinThreeMinutes) {
     for (double at = seed % 2 == 0 ? 0 : -300; at < 360; at += 5) {
       const bool fails = at >= 0 && random() % 2 == 0;
       Step(sites, Check(at, "home", "backend", fails ? Reason::kStatus : Reason::kPassed));
-      if (at < 180) continue;
-      ASSERT_TRUE(sites.SnapshotOfCheck("home", "backend", At(at + 1)).fails_often()) << seed << " at " << at;
+      if (at < 240) continue;
+      ASSERT_TRUE(sites.Snapshot(NowAt(at + 1)).sites.at(0).checks.at(2).repeated_outages) << seed << " at " << at;
     }
   }
 }

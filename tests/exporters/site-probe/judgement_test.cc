@@ -6,7 +6,7 @@
 #include <set>
 
 #include "exporters/site-probe/causes.h"
-#include "tests/exporters/site-probe/replay.h"
+#include "tests/exporters/site-probe/floors.h"
 
 namespace judgement_test {
 
@@ -114,6 +114,25 @@ TEST(SiteLevels, ATunnelAndItsCheckHaveOneTicket) {
   EXPECT_FALSE(alerts.contains("SiteDependencyDown"));
 }
 
+TEST(SiteLevels, ATunnelThatPassesOnlySmallPacketsHasItsOwnCause) {
+  const SitesOptions options =
+      TwoSites("wireguard: {file: peers, peers: [{name: vpn, public_key: k, target_site: home, check: backend}]}");
+  const SitesSnapshot snapshot = Settled({{{"home/backend", Reason::kPacketTooLarge}}}, options);
+  EXPECT_EQ(std::ranges::count(snapshot.other_faults, &kTunnelTooNarrow, &Found::cause), 2);
+  EXPECT_EQ(std::ranges::count(snapshot.other_faults, &kTunnelDown, &Found::cause), 0);
+}
+
+TEST(SiteLevels, ManyFailingChecksHideNoOtherCause) {
+  std::string config = "checks:\n";
+  for (int i = 0; i < 50; ++i) config += "  - {name: c" + std::to_string(i) + ", ping: 10.0.0.1}\n";
+  Sites sites(OptionsOf(config));
+  for (int i = 0; i < 50; ++i)
+    Step(sites, Check(0, kNoSite, "c" + std::to_string(i), i < 49 ? Reason::kNoReply : Reason::kNameTimeout));
+  EXPECT_THAT(OfCauses(PageOf(sites, 2), "cause_alert"),
+              testing::ElementsAre("SiteCheckUnknown", "SiteDependencyDown"));
+  EXPECT_EQ(OfCauses(PageOf(sites, 2), "who").size(), 21u);
+}
+
 TEST(SiteLevels, ASkippedTargetIsADefect) {
   SitesOptions options = TwoSites();
   options.target_files.first_errors["a.yml"] = "a.yml:1:3: wrong";
@@ -134,6 +153,17 @@ History RandomHistory(std::mt19937& random) {
 std::string VerdictOf(const SitesSnapshot& snapshot) {
   return StatusReport(snapshot).now.title + " at " + snapshot.active_site() +
          testing::PrintToString(AlertsOf(snapshot));
+}
+
+TEST(SiteLevels, TheGradeFollowsTheExportedCauses) {
+  const SitesOptions options = TwoSites(kMoreChecks);
+  for (unsigned seed = 0; seed < 200; ++seed) {
+    std::mt19937 random(seed);
+    const SitesSnapshot snapshot = Settled(RandomHistory(random), options);
+    Samples samples;
+    ExportMetrics(snapshot, samples);
+    EXPECT_EQ(GradeAgainstCauses(StatusReport(snapshot).now.grade, RenderPage({&samples}, Format::kText)), "") << seed;
+  }
 }
 
 TEST(SiteMemory, ARestartWithTheStateFileChangesNothing) {

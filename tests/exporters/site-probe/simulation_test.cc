@@ -4,11 +4,12 @@
 //   - Clients that are not served are never reported as served, and are reported as down if the exporter can see it.
 //   - A state is unknown only if the exporter cannot determine it.
 //   - The status page agrees with the metrics, and every failure has a cause.
+//   - A grade other than good has a cause above a note, and the reverse. Only failing clients make a cause an outage.
 #include <gtest/gtest.h>
 
 #include <bit>
 
-#include "tests/exporters/site-probe/replay.h"
+#include "tests/exporters/site-probe/floors.h"
 #include "tests/support/simulation_stride.h"
 
 namespace simulation_test {
@@ -243,6 +244,8 @@ struct Verdict {
   Reported home, all, page;
   Grade grade = Grade::kUnknown;  // At the end of the run.
   bool explained = true;          // Every failure had a cause.
+  std::string wrong_grade = {};
+  bool has_outage = false;  // A cause had that level.
 };
 
 Verdict Judge(const World& world) {
@@ -300,6 +303,8 @@ defaults: {interval: 5s, timeout: 1s}
     const Grade grade = report.now.grade;
     verdict.page.Add(grade == Grade::kUnknown ? std::nullopt : std::optional(grade != Grade::kDown));
     verdict.grade = grade;
+    if (verdict.wrong_grade.empty()) verdict.wrong_grade = GradeAgainstCauses(grade, shown);
+    verdict.has_outage = verdict.has_outage || OfCauses(shown, "cause_level").contains("outage");
     const bool why =
         std::any_of(report.now.rows.begin(), report.now.rows.end(), [](auto& row) { return row.first == "Why"; });
     verdict.explained = verdict.explained && (why || grade == Grade::kGood || world.Has(kCutOff));
@@ -345,6 +350,7 @@ std::string Faults(const World& world) {
   const Verdict verdict = Judge(world);
   return Wrong("home", verdict.home, home_works, sees_home) + Wrong("the service", verdict.all, served, sees_all) +
          Wrong("the page", verdict.page, served, false) + (verdict.explained ? "" : "No cause is told. ") +
+         verdict.wrong_grade + (verdict.has_outage && served && !partly ? "A cause is a false outage. " : "") +
          (partly && sees_home && verdict.grade == Grade::kGood ? "A part fails, and the page is green. " : "") +
          (truth == Truth::kWell && !world.Has(kSilentToIt) && verdict.grade == Grade::kWarn
               ? "All is well, and the page warns. "
