@@ -1348,9 +1348,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
-      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The thresholds for outages do not hold back single failures between successes. The lowest values count, because the
+      # other exporters may have network problems of their own. An exporter inside a site cannot see whether users reach it.
+      # It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
+      # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteCheckFailsOften
         expr: >-
           max by (namespace, env, environment, team, target_site, check) (
@@ -1368,14 +1369,22 @@ groups:
                       site:failing_again and time() - timestamp(site:failing_again) < 90
                       and (
                         (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                          (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0.05 > 0
+                          )
+                          unless (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        or label_replace(
+                          min by (namespace, env, environment, team, scope) (
+                            label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                          ) > 0.05,
+                          "service", "site_check", "", ""
                         )
                       )
                     )
@@ -1390,14 +1399,22 @@ groups:
                       )
                       and on (namespace, env, environment, team, scope) (
                         (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                          (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0.05 > 0
+                          )
+                          unless (
+                            min by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        or label_replace(
+                          min by (namespace, env, environment, team, scope) (
+                            label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                          ) > 0.05,
+                          "service", "site_check", "", ""
                         )
                       )
                     )
@@ -2527,10 +2544,7 @@ groups:
                   or (
                     ha_cause_level_info{service="site_check",exported_service=""}
                     and on (namespace, env, environment, team, scope)
-                      label_join(
-                        ALERTS{component="site",check!="",alertstate="firing"},
-                        "scope", "/", "target_site", "check"
-                      )
+                      label_join(ALERTS{component="site",check!=""}, "scope", "/", "target_site", "check")
                   )
                   or (
                     ha_cause_level_info{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking",exported_service=""}

@@ -66,7 +66,8 @@ def tunnel_scope(series: str) -> str:
     return f'label_replace({series}, "scope", "tunnel to $1", "peer", "(.+)")'
 
 
-def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str, *labels: str, alert_name: str = "") -> str:
+def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str, *labels: str, alert_name: str = "",
+                      begins: str = BEYOND_THRESHOLDS) -> str:
     """The share where the exporters report a cause for the alert `name`, by the `labels` that `pattern` finds in the scope.
 
     with_scope: it gives an alert that label. alert_name: another alert that this share keeps going."""
@@ -74,15 +75,15 @@ def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str,
         return with_scope(f'ALERTS{{alertname="{alert_name or name}",alertstate="{state}"}}')
 
     # An alert that is pending for a single outage must not get past the thresholds.
-    share = repeated_outages(FILE, name, "site_check", begins=BEYOND_THRESHOLDS,
-                             continues=f"{alerts('firing')} or {alerts('pending')} and on (scope) {BEYOND_THRESHOLDS}")
+    share = repeated_outages(FILE, name, "site_check", begins=begins,
+                             continues=f"{alerts('firing')} or {alerts('pending')} and on (scope) ({begins})")
     for number, label in enumerate(labels, 1):
         share = f'label_replace({share}, "{label}", "${number}", "scope", "{pattern}")'
     return f"max by ({', '.join(labels)}) ({share})"
 
 
-def share_of_check(name: str, alert_name: str = "") -> str:
-    return share_of_downtime(name, check_scope, CHECK_SCOPE, "target_site", "check", alert_name=alert_name)
+def share_of_check(name: str, alert_name: str = "", begins: str = BEYOND_THRESHOLDS) -> str:
+    return share_of_downtime(name, check_scope, CHECK_SCOPE, "target_site", "check", alert_name=alert_name, begins=begins)
 
 
 # The alerts on a site or a check have other scopes than the causes that they cover.
@@ -90,7 +91,7 @@ EXCUSED_CAUSES = f"""
     ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
       and on () ALERTS{{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}}
     or ha_cause_level_info{{service="site_check"}}
-      and on (scope) {check_scope('ALERTS{component="site",check!="",alertstate="firing"}')}
+      and on (scope) {check_scope('ALERTS{component="site",check!=""}')}
     or ha_cause_level_info{{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking"}}
       and on (job, instance) (
         site_check_cause_info unless on (job, instance, target_site, check) site_check_up
@@ -609,7 +610,11 @@ RULES: list[Rule] = [
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
-        expr=share_of_check("SiteCheckFailsOften") + " unless on (target_site) site:up == 0",
+        why="The thresholds for outages do not hold back single failures between successes.",
+        expr=share_of_check("SiteCheckFailsOften", begins=f"""
+            {BEYOND_THRESHOLDS} or label_replace(
+              min by (scope) ({check_scope("site_check_failure_low_ratio")}) > scalar(site:failure_ratio),
+              "service", "site_check", "", "")""") + " unless on (target_site) site:up == 0",
         summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
             The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have been

@@ -79,6 +79,22 @@ tests:
               summary: "home: a fails 20% of the time: it loses packets"
       - {eval_time: 14m, alertname: SiteCheckFailsOften}
 
+  - name: "SiteCheckFailsOften: single failures count although the threshold for outages is not reached"
+    interval: 15s
+    input_series:
+      - {series: 'ha_downtime_ratio{service="site_check",scope="none/a"}', values: 0.15x20}
+      - {series: 'ha_recent_outages{service="site_check",scope="none/a"}', values: 0x20}
+      - {series: 'ha_since_last_failure_seconds{service="site_check",scope="none/a"}', values: 10x20}
+      - {series: 'ha_cause_level_info{service="site_check",scope="none/a",cause_alert="SiteCheckFailsOften"}', values: 1x20}
+      - {series: 'site_check_failure_low_ratio{target_site="none",check="a"}', values: 0.08x20}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: SiteCheckFailsOften
+        exp_alerts:
+          - exp_labels: {target_site: none, check: a, site: none, severity: warning, priority: P2, component: site}
+            exp_annotations:
+              summary: "a fails 15% of the time"
+
   - name: "SiteDependencyDown: one ticket stays open between long outages"
     interval: 15s
     input_series:
