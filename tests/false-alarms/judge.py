@@ -18,7 +18,7 @@ class Expected:
     cause: str = ""  # Values of the label `cause` that ha_cause_info must have.
     says: str = ""  # Text that the annotations of an expected alert must contain.
     up: Union[int, None, str] = ANY  # ha_service_up at the end: 1, 0, or None for unknown.
-    served: bool = True  # Whether the client, if there is one, is served at the end.
+    served: Union[bool, str] = True  # Whether the client, if there is one, is served at the end, or ANY.
     is_cache: bool = False  # Its data is not meant to last, so it may vanish without an alert.
     follows: str = ""  # The steps that the operator of Scene.obey must have carried out. Any other step is wrong.
 
@@ -118,6 +118,6 @@ def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]
     names = needed | set(expected.warns.split())
     if expected.says and not any(expected.says in alert.text for alert in counted if alert.name in names):
         found.append("NOT SAID: " + expected.says)
-    if seen.served not in (None, expected.served):
+    if expected.served != ANY and seen.served not in (None, expected.served):
         found.append("THE CLIENT IS SERVED" if seen.served else "THE CLIENT FAILS: " + seen.client_error)
     return found + harm_of_advice(set(expected.follows.split()), seen.obedience)
