@@ -1749,7 +1749,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # If a failover has just lost writes, RedisWritesLost pages instead. A node at a new address has no earlier count. The
+      # If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter. The
       # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds =
       # 420.
@@ -1757,13 +1757,13 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
             increase(redis_sentinel_dataset_resets_total[5m]) > 0
-            or (
-              redis_sentinel_dataset_resets_total > 0
-              and on (namespace, env, environment, team, job, instance, node) label_replace(
+            or label_replace(
+              label_replace(
                 ha_cause_info{service="redis",cause="lost_data",exported_service=""}
                 and time() - timestamp(ha_cause_info) < 90,
                 "node", "$1", "who", "(.+)"
-              )
+              ),
+              "master_name", "$1", "scope", "(.+)"
             )
             or (
               redis_sentinel_dataset_resets_total > 0
@@ -3050,11 +3050,54 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A cache that evicts keys is meant to be full. A node's own series do not name its master, so the rules add that
-      # label. Two sites may use one address.
+      # A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short
+      # burst. A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisMemoryNearLimit
         expr: >-
           (
+            (
+              (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_memory_used_bytes
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                )
+                / (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_node_memory_max_bytes
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  ) > 0
+                )
+              )
+              > on (namespace, env, environment, team, master_name) group_left ()
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+            )
+            unless (
+              (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_memory_evicts
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                ) == 1
+              )
+              unless on (namespace, env, environment, team, master_name) (
+                redis_sentinel_expected_persistence{kind!="none"} == 1
+              )
+            )
+          )
+          or (
             (
               max by (namespace, env, environment, team, master_name, node) (
                 redis_sentinel_node_memory_used_bytes
@@ -3075,18 +3118,13 @@ groups:
                 ) > 0
               )
             )
-            > on (namespace, env, environment, team, master_name) group_left ()
-              max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-          )
-          unless (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_node_memory_evicts
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
-            ) == 1
+            and on (namespace, env, environment, team, master_name, node) label_replace(
+              label_replace(
+                ha_cause_info{service="redis",cause="evicted",exported_service=""} and time() - timestamp(ha_cause_info) < 90,
+                "node", "$1", "who", "(.+)"
+              ),
+              "master_name", "$1", "scope", "(.+)"
+            )
           )
         for: 5m
         keep_firing_for: 2m
@@ -3105,7 +3143,7 @@ groups:
           description: >-
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what
             has grown, or raise maxmemory while the host has memory left{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'memory',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='redis',scope=%q,cause=~'memory|evicted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
@@ -3416,7 +3454,7 @@ groups:
                 unless on (namespace, env, environment, team, scope)
                   ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
                 unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired",exported_service=""}
+                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired|undeclared_loss|flushed",exported_service=""}
               )
             )
             or (

@@ -39,6 +39,12 @@ def _by_sentinel(series: str) -> str:
         or on (job, instance, sentinel) ({series}))"""
 
 
+def _nodes_with(cause: str) -> str:
+    """The nodes for which an exporter reports this cause."""
+    return f"""label_replace(label_replace(
+        fresh(ha_cause_info{{service="redis",cause="{cause}"}}), "node", "$1", "who", "(.+)"), "master_name", "$1", "scope", "(.+)")"""
+
+
 def _measured(series: str, words: str) -> str:
     """A sentence with a duration of the alert's failover. It is left out once another change has replaced the figure."""
     query = (f"max({series}{{service='redis',scope=%q}} and on (job, instance, service, scope) "
@@ -558,12 +564,11 @@ RULES: list[Rule] = [
 
     alert(
         "RedisDatasetReset", P1,
-        why="If a failover has just lost writes, RedisWritesLost pages instead. A node at a new address has no earlier count.",
+        why="If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter.",
         expr="""
             max by (master_name, node) (
               increase(redis_sentinel_dataset_resets_total[5m]) > 0
-              or redis_sentinel_dataset_resets_total > 0 and on (job, instance, node) label_replace(
-                fresh(ha_cause_info{service="redis",cause="lost_data"}), "node", "$1", "who", "(.+)")
+              or """ + _nodes_with("lost_data") + """
               or (
                 redis_sentinel_dataset_resets_total > 0
                 and on (job, instance) redis:young_exporters
@@ -612,23 +617,27 @@ RULES: list[Rule] = [
             Switch it on with CONFIG SET, without a restart, or tell the exporter that this is a cache.""",
         dashboard=HEALTH, of="master_name"),
 
+    define(
+        "redis:memory:ratio",
+        expr=f"""
+            {_by_node('redis_sentinel_node_memory_used_bytes')}
+            / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
-        why="A cache that evicts keys is meant to be full.",
+        why="A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short burst.",
         expr=f"""
-            (
-              {_by_node('redis_sentinel_node_memory_used_bytes')}
-              / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)
-            )
-            > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
-            unless on (master_name, node) {_by_node('redis_sentinel_node_memory_evicts')} == 1""",
+            redis:memory:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
+            unless on (master_name, node) (
+              {_by_node('redis_sentinel_node_memory_evicts')} == 1
+              unless on (master_name) redis_sentinel_expected_persistence{{kind!="none"}} == 1)
+            or redis:memory:ratio and on (master_name, node) {_nodes_with("evicted")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
             limit""",
         description="""
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
             out what has grown, or raise maxmemory while the host has memory left"""
-        + causes("redis", "master_name", "memory") + ".",
+        + causes("redis", "master_name", "memory|evicted") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -747,7 +756,7 @@ RULES: list[Rule] = [
     fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
-                     never_covered="some_.+|writable_replica|certificate_expired"),
+                     never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed"),
 
     *exporter_faults("Redis", MARKER),
     *certificate_expiring("redis", MARKER),

@@ -170,6 +170,23 @@ const Cause kStaleEntry{"stale_entry",
                         kReplicaListWrong, FaultLevel::kDefect};
 const Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
                       FaultLevel::kDanger};
+const Cause kUndeclaredLoss{
+    "undeclared_loss",
+    "it lost data in the last hour, and the key persistence does not say whether that matters",
+    "If it is a cache, set persistence: none. Otherwise set persistence: rdb, and follow the runbook.",
+    "RedisDatasetReset",
+    FaultLevel::kDefect,
+    kNeedsAttention};
+const Cause kFlushed{
+    "flushed",
+    "a client flushed data in the last hour that must last according to the key persistence",
+    "Unless that was intended, copy its data directory now, before a snapshot or a rewrite replaces the old files.",
+    "RedisDatasetReset",
+    FaultLevel::kDefect,
+    kNeedsAttention};
+const Cause kEvicted{"evicted", "it evicted keys in the last hour that must last according to the key persistence",
+                     "Raise maxmemory if its host has the memory. If it is a cache, set persistence: none.",
+                     "RedisMemoryNearLimit", FaultLevel::kDefect};
 const Cause kListedTwice{
     "listed_twice",
     "a Sentinel lists it twice, so a failover may make it a replica of itself and that Sentinel may fail to restart",
@@ -456,6 +473,7 @@ std::vector<IncidentKind> IncidentKinds() {
        "RedisFailoverAborted"},
       {"reconfiguration_timeout", " was failed over, but some replicas did not follow the new master in time",
        "RedisFailoverAborted"},
+      {"flush", " lost keys to FLUSHDB or FLUSHALL", "RedisDatasetReset", false, false},
       // These two have a counter for each node instead.
       {"older_data", " lost the writes since its last snapshot", "RedisDatasetReset", true, false},
       {"dataset_reset", " lost at least half of its keys: DATA LOST", "RedisDatasetReset", false, false},

@@ -28,7 +28,9 @@ extern const Cause kExporterRejected, kPathBlocked, kUnclear, kUnfamiliarErrors,
 extern const Cause kSecondMaster, kRivalMaster, kUnannouncedMaster;
 // A node is degraded while the master is up.
 extern const Cause kRespondsSlowly, kTooManyClients, kForeignServer, kNodeUnresponsive, kProtectedMode, kNotReplicating,
-    kWritableReplica, kListedTwice, kStaleEntry, kLostData, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
+    kWritableReplica, kListedTwice, kStaleEntry, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
+// Data has vanished. See durability.h.
+extern const Cause kLostData, kUndeclaredLoss, kFlushed, kEvicted;
 // Only the exporter's path to a replica fails.
 extern const Cause kReplicaUnreached;
 // A replica rejects the exporter, and apparently the Sentinels too.

@@ -47,7 +47,9 @@ std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const Depl
   if (!options.redis_nodes) return gaps;
   if (options.persistence.empty())
     gaps.push_back(
-        {"No alert fires if a node stops saving its data. Write none for a cache.", {"persistence: any"}, entry});
+        {"No alert fires if a node stops saving its data, is flushed or evicts keys. Write none for a cache.",
+         {"persistence: any"},
+         entry});
   if (!options.application)
     gaps.push_back({"A failure of only the application's own login may go unnoticed.",
                     {R"(application: {user: APP_USER, password: "${APP_PASSWORD}"})"},

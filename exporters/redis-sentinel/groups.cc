@@ -100,7 +100,8 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   const RedisConnectionOptions connection = At(login, *dialled);
   AddLabelled(targets, o, kNodeTarget, "node", name)
       .Make<NodeEye>(board, name, connection, o.look_interval, o.look_deadline,
-                     o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone());
+                     o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
+                     /*counts_flushes=*/DeclaredDurability(o.persistence) == Durability::kDeclared);
   AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, connection);
   if (o.application)
     AddClient(targets, o, kApplicationTarget, name).Make<ApplicationEye>(board, master, name, connection.stream, *o.application);

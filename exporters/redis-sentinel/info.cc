@@ -303,6 +303,15 @@ RejectedCalls ReadRejectedCalls(std::string_view commandstats) {
   return rejected;
 }
 
+long long ReadFlushes(std::string_view commandstats) {
+  long long flushes = 0;
+  for (std::string_view line : SplitWords(commandstats, "\r\n"))
+    for (std::string_view prefix : {"cmdstat_flushdb:", "cmdstat_flushall:"})
+      if (line.starts_with(prefix))
+        flushes += std::min(kMaxErrors - flushes, ToNumber(Subfield(line.substr(prefix.size()), "calls")).value_or(0));
+  return flushes;
+}
+
 long long CountedMemoryBytes(const Info& info) {
   return info.memory_used_bytes.value_or(0) - info.memory_uncounted_bytes.value_or(0);
 }

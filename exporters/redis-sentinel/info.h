@@ -84,6 +84,7 @@ struct Info {
   Number full_syncs_total, partial_syncs_total, refused_partial_syncs_total;
   Number hits_total, misses_total;  // Reads of keys.
   Number evicted_keys_total, expired_keys_total, fork_microseconds;
+  Number flushes_total;  // Calls of FLUSHDB and FLUSHALL. Only a separate INFO commandstats shows them.
   // Replication
   std::optional<Role> role;  // says what the node believes, not that it can be written
   std::string replication_id, second_replication_id;  // 40 hexadecimal digits; second: "" if none
@@ -137,6 +138,7 @@ struct RejectedCalls {
   long long writes = 0;        // Of the common commands.
 };
 RejectedCalls ReadRejectedCalls(std::string_view commandstats);
+long long ReadFlushes(std::string_view commandstats);
 // The memory that counts towards maxmemory, which excludes the buffers of replicas and of the AOF.
 long long CountedMemoryBytes(const Info& info);
 // The connections that count towards maxclients.

@@ -14,13 +14,14 @@ constexpr Duration kPingAgain = 10min;  // after it was denied
 
 NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node,
                  RedisConnectionOptions options, Duration interval, Duration patience,
-                 bool read_settings, bool has_sentinels)
+                 bool read_settings, bool has_sentinels, bool counts_flushes)
     : board_(std::move(board)),
       node_(std::move(node)),
       eye_("redis " + node_),
       interval_(interval),
       patience_(patience),
       has_sentinels_(has_sentinels),
+      counts_flushes_(counts_flushes),
       settings_(read_settings, has_sentinels),
       connection_(std::move(options)) {}
 
@@ -47,7 +48,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   const bool ping = save_failed_ && begin >= ping_after_;
   if (ping) batch.push_back({"PING"});
   const bool reads_statistics = has_denied_ && begin >= statistics_after_;
-  if (reads_statistics) batch.push_back({"INFO", "commandstats"});
+  const bool reads_flushes = counts_flushes_ && !is_replicating_;
+  if (reads_statistics || reads_flushes) batch.push_back({"INFO", "commandstats"});
   renames_.AddTo(batch);
   settings_.AddTo(batch, begin);
   const int before = connection_.sessions();
@@ -70,10 +72,13 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
       look.rejected = ReadRejectedCalls(results->at(1 + ping).value_or(Reply()).text);
       statistics_after_ = begin + kSettingsInterval;
     }
+    if (reads_flushes && look.info && results->at(1 + ping).ok())
+      look.info->flushes_total = ReadFlushes(results->at(1 + ping)->text);
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;
   }
+  if (look.info) is_replicating_ = look.info->link_up == true;
   if (look.info) has_denied_ = look.info->role == Role::kMaster && DeniedCommands(*look.info) > 0;
   if (look.info) save_failed_ = look.info->role == Role::kMaster && !look.info->rdb_ok.value_or(true);
   if (!hurried || !absl::IsDeadlineExceeded(look.status)) board_->Post({{eye_, begin, Clock::now()}, look});

@@ -21,7 +21,8 @@ class NodeEye : public Collector {
   // `node`: as announced; `options`: where to dial it. A collection takes no longer than
   // `patience`: the node may have frozen, and the looks must go on.
   NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node, RedisConnectionOptions options,
-          Duration interval, Duration patience, bool read_settings = false, bool has_sentinels = false);
+          Duration interval, Duration patience, bool read_settings = false, bool has_sentinels = false,
+          bool counts_flushes = false);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
   Next Look(const Deadline& deadline) override;
 
@@ -34,7 +35,7 @@ class NodeEye : public Collector {
   const std::shared_ptr<EyeBoard<RedisEvidence>> board_;
   const std::string node_, eye_;
   const Duration interval_, patience_;
-  const bool has_sentinels_;
+  const bool has_sentinels_, counts_flushes_;
   SettingsQuery settings_;
   RenamesQuery renames_;
   RedisConnection connection_;
@@ -43,6 +44,7 @@ class NodeEye : public Collector {
   double restarts_ = 0;
   bool save_failed_ = false;            // by the newest answer, of a master
   bool has_denied_ = false;             // any command; likewise
+  bool is_replicating_ = false;         // by the newest answer
   Instant ping_after_ = Instant::min(), statistics_after_ = Instant::min();
 };
 

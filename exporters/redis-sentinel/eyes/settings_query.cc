@@ -29,6 +29,7 @@ void SettingsQuery::Observe(const Info& info) {
   request_ = request;
   const std::string before = std::exchange(run_id_, info.run_id);
   if (before.empty() || before == run_id_) return;
+  next_.reset();  // The new process may have other settings.
   rights_rejected_ = false;
   for (Listing& listing : listings_) listing.rejected = false;
 }

@@ -48,9 +48,12 @@ Next WriteCanaryEye::Look(const Deadline& deadline) {
   if (!Turn()) return {.status = {}, .at = begin + options_.interval, .tried = false};
   auto told = Write(deadline);
   const Instant end = Clock::now();
-  canary_.Step(told, begin, end, board_->With([&](const Deployment& d) { return d.ServerOf(master_); }));
+  const auto [server, durability] =
+      board_->With([&](const Deployment& d) { return std::pair(d.ServerOf(master_), d.DurabilityOf(master_)); });
+  // The counter pages, and the loss of data that may be a cache is only a ticket.
+  const bool found_loss = canary_.Step(told, begin, end, server, /*counts_loss=*/durability != Durability::kUnknown);
   status_ = told.status();
-  board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_}});
+  board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_, found_loss}});
   const Duration pause = told.ok() ? options_.interval : std::min(options_.interval, options_.kAfterFailure);
   return {.status = status_, .at = begin + pause,
           .asks_again = connection_->asks_again()};

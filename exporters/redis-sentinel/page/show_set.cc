@@ -37,7 +37,8 @@ const Metric kClientsChecked("redis_sentinel_new_clients_checked", Type::kGauge,
 const Metric kResets("redis_sentinel_dataset_resets_total", Type::kCounter,
                      "How often the node lost data that was in use. After a restart, or a change or rewind of its "
                      "replication history, it lacked at least half of its keys, or the writes since its last "
-                     "snapshot.",
+                     "snapshot. A cache is not counted, nor is a single server with only snapshots and without the "
+                     "key persistence.",
                      "master_name", "node");
 const Metric kHarmful("redis_sentinel_rejections_harmful", Type::kGauge,
                       "Whether the node rejects a third or more of the work. clients: requests to the master that fail "
@@ -69,6 +70,7 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
 
 void ShowCausesOfMaster(const SetSnapshot& set, Samples& out) {
   std::vector<Found> causes = CausesWithObstacles(set);
+  causes.insert(causes.end(), set.losses.begin(), set.losses.end());
   for (Found& found : causes) found.wording = TextOf(set.nodes, found);
   ShowCauses("redis", set.nodes.master_name, causes, out);
 }

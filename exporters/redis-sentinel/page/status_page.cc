@@ -192,7 +192,6 @@ std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& f
 }
 
 ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::string& holder) {
-  if (const auto route = RouteCard(set)) return *route;
   ReportCard card{GradeOf(true, WorstLevel(causes)),
                   "Redis " + set.nodes.master_name + " is up",
                   holder + " is the master and accepts writes.",
@@ -221,10 +220,18 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   // The obstacle does not explain why the service is down or unknown.
   if (line.up != true && obstacle != nullptr)
     std::erase_if(causes, [&](auto& found) { return found.cause->name == obstacle->name; });
+  const bool is_up = line.up == true && !line.split_brain;
+  const std::optional<ReportCard> route = is_up ? RouteCard(set) : std::nullopt;
+  const std::vector<Found>& recent = set.losses;
+  if (is_up) causes.insert(causes.begin(), recent.begin(), recent.end());
   ReportCard card = line.up == false   ? DownCard(set, causes, obstacle, line.down_unix_seconds)
                     : !line.up         ? UnknownCard(set, causes, sentinel_errors)
                     : line.split_brain ? TwoMastersCard(set)
+                    : route            ? *route
                                        : UpCard(set, causes, line.holder);
+  // These do not explain the present failure.
+  if (!is_up || route)
+    for (auto& found : recent) card.rows.emplace_back("Also", InWords(set, found) + ".");
   if (set.options.standalone()) card.lead += " There is no automatic failover.";
   if (const std::string change = set.service.RecentChange(set.nodes.now); !change.empty())
     card.rows.emplace_back("Last change", change);

@@ -1,12 +1,15 @@
 #include "exporters/redis-sentinel/verdict/dataset_watch.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <ranges>
 
 using namespace std::chrono_literals;
 
 namespace {
 
 constexpr Duration kAwayAtMost = 2min;
+constexpr std::size_t kMaxSavedDatabases = 16;  // As many as a server has by default.
 
 // Whether the node has all writes up to `before`, so that only clients and expiry can have removed keys.
 bool Continues(const Dataset& before, const Info& info) {
@@ -26,18 +29,55 @@ long long PossiblyExpired(const Dataset& before, const Info& info, bool was_away
 }  // namespace
 
 JsonValue ToJson(const Dataset& dataset) {
-  return JsonObject{{"run_id", dataset.run_id},
-                    {"replication_id", dataset.replication_id},
-                    {"offset_bytes", dataset.offset_bytes},
-                    {"keys", dataset.keys},
-                    {"expiring_keys", dataset.expiring_keys}};
+  JsonObject saved{{"run_id", dataset.run_id},
+                   {"replication_id", dataset.replication_id},
+                   {"offset_bytes", dataset.offset_bytes},
+                   {"keys", dataset.keys},
+                   {"expiring_keys", dataset.expiring_keys}};
+  if (dataset.evicted_keys_total) saved.emplace_back("evicted_keys", *dataset.evicted_keys_total);
+  if (!dataset.flushes_total) return saved;
+  JsonArray databases;
+  for (auto& database : dataset.databases | std::views::take(kMaxSavedDatabases))
+    databases.push_back(JsonObject{{"number", database.number}, {"keys", database.keys}, {"expires", database.expires}});
+  saved.emplace_back("flushes", *dataset.flushes_total);
+  saved.emplace_back("databases", databases);
+  return saved;
 }
 
 std::optional<Dataset> ReadDataset(JsonView saved) {
   if (!saved.IsObject()) return {};
   auto text = [&](const char* key) { return std::string(saved[key].String().value_or("")); };
   auto count = [&](const char* key) { return std::max(0LL, saved[key].Integer().value_or(0)); };
-  return Dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
+  Dataset dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
+  dataset.flushes_total = saved["flushes"].Integer();
+  dataset.evicted_keys_total = saved["evicted_keys"].Integer();
+  for (JsonView database : saved["databases"].Items()) {
+    if (dataset.databases.size() == kMaxSavedDatabases) break;
+    auto field = [&](const char* key) { return std::clamp<long long>(database[key].Integer().value_or(0), 0, INT32_MAX); };
+    dataset.databases.push_back({.number = static_cast<int>(field("number")), .keys = field("keys"), .expires = field("expires")});
+  }
+  return dataset;
+}
+
+bool WasFlushed(const Dataset& before, const Info& info) {
+  // CONFIG RESETSTAT starts the count again. Without a flush, workers may have drained a queue.
+  const bool has_flushed = before.flushes_total && info.flushes_total > 0 && info.flushes_total != before.flushes_total;
+  if (before.run_id != info.run_id || !has_flushed || !info.databases) return false;
+  bool any_flushed = false, any_kept = false;
+  double flushed_permanent = 0, kept_permanent = 0;
+  for (auto& database : before.databases) {
+    const auto found = std::ranges::find(*info.databases, database.number, &Database::number);
+    const bool is_kept = found != info.databases->end() && found->keys > database.keys / 2;
+    const long long permanent = database.keys - std::min(database.expires, database.keys);
+    if (!is_kept && permanent > database.keys / 2) return true;
+    if (database.keys > 0) (is_kept ? any_kept : any_flushed) = true;
+    (is_kept ? kept_permanent : flushed_permanent) += static_cast<double>(permanent);
+  }
+  return any_flushed && (!any_kept || flushed_permanent > kept_permanent);
+}
+
+bool HasEvicted(const Dataset& before, const Info& info) {
+  return before.run_id == info.run_id && before.evicted_keys_total && info.evicted_keys_total > before.evicted_keys_total;
 }
 
 bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served) {
@@ -55,7 +95,5 @@ bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::op
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long expected = before->keys - PossiblyExpired(*before, info, was_away);
   // A count from the state file may be a quarter too high.
-  const bool lost = expected > before->keys / 4 && std::max(*keys, loaded) <= expected / 2;
-  resets_ += lost;
-  return lost;
+  return expected > before->keys / 4 && std::max(*keys, loaded) <= expected / 2;
 }

@@ -58,7 +58,8 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);
   if (const auto lag = LagOf(node, set.nodes); lag && lag->bytes > objectives.replication_lag_bytes)
     causes.push_back(&kReplicaLags);
-  if (ExceedsShare(info.memory_used_bytes, info.memory_max_bytes, objectives.memory_ratio) && !EvictsKeys(info) &&
+  const bool may_evict = EvictsKeys(info) && CauseOfRemoval(Removal::kEviction, set.durability) == nullptr;
+  if (ExceedsShare(info.memory_used_bytes, info.memory_max_bytes, objectives.memory_ratio) && !may_evict &&
       WhyUnfit(info) != &kOutOfMemory)
     causes.push_back(&kMemoryNearLimit);
   if (ExceedsShare(info.connected_clients, info.max_clients, objectives.clients_ratio) &&

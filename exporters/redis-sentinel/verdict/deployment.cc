@@ -319,10 +319,15 @@ std::string Deployment::ServerOf(const std::string& name) const {
   auto set = sets_.find(name);
   if (set == sets_.end()) return "";
   const std::string& master = set->second.announced();
+  if (set->second.durability() == Durability::kCache) return master;  // It is expected to lose its data in a restart.
   const std::optional<NodeLook>& poll = set->second.members().nodes.Of(master).last;
   if (!poll || !poll->info) return "";
-  if (options_.persistence == "none") return master;  // A cache is expected to lose its data in a restart.
   return poll->info->run_id + "/" + poll->info->replication_id;
+}
+
+Durability Deployment::DurabilityOf(const std::string& name) const {
+  auto set = sets_.find(name);
+  return set == sets_.end() ? Durability::kUnknown : set->second.durability();
 }
 
 std::string Deployment::MasterOf(const std::string& node) const {

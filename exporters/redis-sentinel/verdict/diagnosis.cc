@@ -63,7 +63,6 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
   if (node.last && !node.last->info) return name == nodes.announced ? &kRespondsSlowly : &kNodeUnresponsive;
   const Info* info = nodes.Answer(name);
   if (info == nullptr) return nullptr;
-  if (node.lost_data && nodes.now.at - *node.lost_data < kShowDataLossFor) return &kLostData;
   if (const Cause* unfit = WhyUnfit(*info)) return unfit;
   if (info->role == Role::kReplica && info->link_up == false) return WhyNotReplicating(nodes, name);
   if (info->max_clients > 0 && CountedClients(*info) >= info->max_clients) return &kTooManyClients;

@@ -24,11 +24,33 @@ std::optional<Loss> LostInRestart(const NodeLook& look, const WatchedNode& node)
   return writes && writes->low > 0 ? std::optional(former_process.loss()) : std::nullopt;
 }
 
+const NodeSettings* CurrentSettings(const NodeLook& look, const WatchedNode& node, Instant at) {
+  return look.settings ? &*look.settings : node.settings.At(at);
+}
+
 }  // namespace
 
 IncidentWatch::IncidentWatch() : incidents_(IncidentKinds()) {}
 
-bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, bool is_master, Instant at, const Now& now) {
+void IncidentWatch::Configure(const DeploymentOptions& options) {
+  declared_ = DeclaredDurability(options.persistence);
+  expects_replicas_ = options.expected_replicas > 0;
+  if (declared_ == Durability::kCache) ForgetDataset();
+  DropSettledLosses();
+}
+
+// The tickets ask the operator to set or correct the key `persistence`, so that ends them.
+void IncidentWatch::DropSettledLosses() {
+  if (declared_) losses_.Forget(kUndeclaredLoss);
+  if (declared_ == Durability::kCache) losses_.Forget(kLostData);
+  if (declared_ == Durability::kDeclared) return;
+  losses_.Forget(kFlushed);
+  losses_.Forget(kEvicted);
+}
+
+bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at,
+                                const Now& now) {
+  const bool is_master = look.node == members.master();
   // If the master has been down since the start, only the state file can tell it from a server that takes its address.
   if (is_master && !look.info && node.run_id.empty() && !node.lineage.keys && served_) {
     node.lineage.keys = served_->keys;
@@ -38,50 +60,76 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, bool is
   const Info& info = *look.info;
   const bool restarted = is_master && HasRestarted(node, info);
   if (restarted) incidents_.Happened("restart", look.node, now.Unix(at));
-  if (is_cache_) return restarted;
-  const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_master && IsLoadedMaster(info);
+  if (declared_ == Durability::kCache) return restarted;
+
+  const bool is_serving = is_master && IsLoadedMaster(info);
+  const bool has_replicas = expects_replicas_ || members.nodes.all().size() > 1 || info.connected_replicas > 0;
+  const Durability observed = ObservedDurability(info, CurrentSettings(look, node, at), has_replicas);
+  // Otherwise a loss is judged by the set-up before it, because the server may have lost its configuration, too.
+  if (is_serving && !observed_) observed_ = observed;
+
+  const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_serving;
   const bool lost_keys = node.dataset.Step(info, in_use, at, served_);
-  if (is_master && IsLoadedMaster(info) && node.dataset.last()) RecordServed(*node.dataset.last());
-  if (is_master && std::exchange(has_restored_loss_, false) && lost_data_ > at - kShowDataLossFor) {
-    node.dataset.WentBack();
-    node.lost_data = lost_data_;
+  const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
+  const bool was_reset = (lost_keys || lost_writes) && RecordLoss(Removal::kReset, look.node, at);
+  if (was_reset) {
+    if (CauseOfRemoval(Removal::kReset, durability()) == &kLostData) node.dataset.CountReset();
+    incidents_.Happened(lost_keys ? "dataset_reset" : "older_data", look.node, now.Unix(at));
+    if (lost_writes) incidents_.Lost("older_data", *lost_writes);
   }
-  if (lost_keys) {
-    node.lost_data = lost_data_ = at;
-    incidents_.Happened("dataset_reset", look.node, now.Unix(at));
-    return true;
+  if (is_serving && served_) {
+    if (WasFlushed(*served_, info) && RecordLoss(Removal::kFlush, look.node, at))
+      incidents_.Happened("flush", look.node, now.Unix(at));
+    if (HasEvicted(*served_, info)) RecordLoss(Removal::kEviction, look.node, at);
   }
-  if (const auto loss = restarted ? LostInRestart(look, node) : std::nullopt) {
-    node.dataset.WentBack();
-    node.lost_data = lost_data_ = at;
-    incidents_.Happened("older_data", look.node, now.Unix(at));
-    incidents_.Lost("older_data", *loss);
-  }
-  return restarted;
+  if (is_serving && node.dataset.last()) RecordServed(*node.dataset.last(), info, observed);
+  return restarted || was_reset;
 }
 
-void IncidentWatch::RecordServed(const Dataset& dataset) {
-  const bool is_similar = served_ && served_->replication_id == dataset.replication_id &&
+// With any other durability, the canary's own counter reports the loss.
+void IncidentWatch::ObserveCanary(const WriteLook& look, Instant at) {
+  if (look.found_loss && durability() == Durability::kUnknown) RecordLoss(Removal::kReset, look.node, at);
+}
+
+bool IncidentWatch::RecordLoss(Removal removal, const std::string& node, Instant at) {
+  const Cause* cause = CauseOfRemoval(removal, durability());
+  if (cause == nullptr) return false;
+  losses_.Add(*cause, node, at);
+  ++dataset_revision_;
+  return true;
+}
+
+void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability observed) {
+  if (durability() == Durability::kDeclared) {
+    dataset.databases = master.databases.value_or(std::vector<Database>());
+    dataset.flushes_total = master.flushes_total;
+    dataset.evicted_keys_total = master.evicted_keys_total;
+  }
+  const bool is_similar = served_ && observed_ == observed && served_->replication_id == dataset.replication_id &&
+                          served_->flushes_total == dataset.flushes_total &&
                           std::abs(dataset.keys - keys_at_revision_) <= keys_at_revision_ / 4;
-  served_ = dataset;
+  observed_ = observed;
+  served_ = std::move(dataset);
   if (is_similar) return;
-  keys_at_revision_ = dataset.keys;
+  keys_at_revision_ = served_->keys;
   ++dataset_revision_;
 }
 
 JsonValue IncidentWatch::Save(const Now& now) const {
   JsonObject saved;
   if (served_) saved.emplace_back("served", ToJson(*served_));
-  if (lost_data_) saved.emplace_back("lost_unix_seconds", now.Unix(*lost_data_));
+  if (observed_) saved.emplace_back("durability", ToJson(*observed_));
+  saved.emplace_back("losses", losses_.Save(now));
   return saved;
 }
 
 void IncidentWatch::Restore(JsonView saved, const Now& now) {
-  if (is_cache_) return;
+  if (declared_ == Durability::kCache) return;
   served_ = ReadDataset(saved["served"]);
-  const std::optional<double> lost = saved["lost_unix_seconds"].Number();
-  has_restored_loss_ = lost && std::abs(now.unix_seconds - *lost) < Seconds(kShowDataLossFor);
-  if (has_restored_loss_) lost_data_ = now.AtUnix(*lost);
+  observed_ = ReadObservedDurability(saved["durability"]);
+  losses_.Recall(kLostData, "", saved["lost_unix_seconds"], now);  // Versions up to 0.4 saved only this time.
+  losses_.Restore(saved["losses"], now);
+  DropSettledLosses();
 }
 
 void IncidentWatch::ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now) {

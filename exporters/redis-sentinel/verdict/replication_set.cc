@@ -112,7 +112,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   const bool same_process = !look.info || !HasRestarted(*node, *look.info);
   const bool was_frozen = look.info && SplitBrainWatch::WasFrozen(*node, *look.info, e.end);
   if (const Cause* cause = WhyMasterWasSilent(*node, look, e.end)) ExplainOutage({cause, look.node}, node->silence->first, now);
-  if (incidents_.ObserveNode(look, *node, is_master, e.end, now)) availability_.NoteTrouble(e.end);
+  if (incidents_.ObserveNode(look, *node, members_, e.end, now)) availability_.NoteTrouble(e.end);
   members_.nodes.Observe(e, look, result, StandingOf(members_, look.node, e.end));
 
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());
@@ -205,6 +205,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const EventLook& look, const N
 }
 
 void ReplicationSet::Step(const RedisEvidence& e, const WriteLook& look, const Now& now) {
+  incidents_.ObserveCanary(look, e.end);
   availability_.ObserveCanary(e, look, ContextAt(now));
 }
 
@@ -317,6 +318,8 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .rival_masters = split_brain_.rivals(),
       .removed = sentinels.MasterRemoved(now.at),
       .promotion_failed = failover_.state().promotion_failed,
+      .durability = durability(),
+      .losses = incidents_.losses().At(now.at, announced()),
       .last_change = history_.Figures(),
       .diverging_master = former_master && split_brain_.proven() ? &*former_master : nullptr,
       .longest_split_brain_seconds = split_brain_.LongestEpisodeSeconds(now.at),

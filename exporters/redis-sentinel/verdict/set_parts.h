@@ -12,9 +12,11 @@
 #include "common/verdict/split_brain.h"
 #include "exporters/redis-sentinel/verdict/change_figures.h"
 #include "exporters/redis-sentinel/verdict/departure.h"
+#include "exporters/redis-sentinel/verdict/durability.h"
 #include "exporters/redis-sentinel/verdict/failover_phases.h"
 #include "exporters/redis-sentinel/verdict/failover_progress.h"
 #include "exporters/redis-sentinel/verdict/membership.h"
+#include "exporters/redis-sentinel/verdict/recent_losses.h"
 
 // The smaller parts of ReplicationSet. Each is implemented in the file of its name.
 
@@ -22,35 +24,39 @@
 class IncidentWatch {
  public:
   IncidentWatch();
-  void Configure(const DeploymentOptions& options) {
-    is_cache_ = options.persistence == "none";
-    if (is_cache_) ForgetDataset();
-  }
+  void Configure(const DeploymentOptions& options);
 
   // `node` still holds the previous poll. Returns true if the master restarted or the node lost its data.
-  bool ObserveNode(const NodeLook& look, WatchedNode& node, bool is_master, Instant at, const Now& now);
+  bool ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at, const Now& now);
+  void ObserveCanary(const WriteLook& look, Instant at);
   void ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now);
 
   const Incidents& incidents() const { return incidents_; }
+  const RecentLosses& losses() const { return losses_; }
+  // Of the data that clients last had.
+  Durability durability() const { return declared_.value_or(observed_.value_or(Durability::kPresumed)); }
 
-  // The master's data set and its latest loss survive a restart, as a JSON object.
+  // The master's data set and the recent losses survive a restart, as a JSON object.
   JsonValue Save(const Now& now) const;
   void Restore(JsonView saved, const Now& now);
   const std::optional<Dataset>& served() const { return served_; }
   void ForgetDataset() { served_.reset(); }
-  // Grows when the data set has another history, or its size has changed by a quarter.
+  // Grows when the data set has another history or durability, has lost keys, or its size has changed by a quarter.
   int dataset_revision() const { return dataset_revision_; }
 
  private:
-  void RecordServed(const Dataset& dataset);
+  // Returns false if such a removal is normal for this data.
+  bool RecordLoss(Removal removal, const std::string& node, Instant at);
+  void RecordServed(Dataset dataset, const Info& master, Durability observed);
+  void DropSettledLosses();
 
   Incidents incidents_;
+  RecentLosses losses_;
+  std::optional<Durability> declared_, observed_;
+  bool expects_replicas_ = false;
   std::optional<Dataset> served_;  // Of the master, at whatever address it was.
   long long keys_at_revision_ = 0;
   int dataset_revision_ = 0;
-  std::optional<Instant> lost_data_;
-  bool has_restored_loss_ = false;  // The next poll of the master takes it over.
-  bool is_cache_ = false;           // A cache may come back empty.
 };
 
 // Records each change of master in the service, and measures the phases and the data loss of the last one. Much of that

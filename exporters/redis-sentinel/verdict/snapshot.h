@@ -13,6 +13,7 @@
 #include "exporters/redis-sentinel/verdict/change_figures.h"
 #include "exporters/redis-sentinel/verdict/clients.h"
 #include "exporters/redis-sentinel/verdict/departure.h"
+#include "exporters/redis-sentinel/verdict/durability.h"
 #include "exporters/redis-sentinel/verdict/heard.h"
 #include "exporters/redis-sentinel/verdict/sentinel_registry.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
@@ -63,6 +64,9 @@ struct SetSnapshot {
   bool removed;                            // The Sentinels no longer monitor this master.
   bool promotion_failed;                   // The last failover timed out although all replicas responded.
   std::optional<QuorumState> quorum = {};  // Absent if no Sentinel has been polled, or the master may be retired.
+
+  Durability durability;
+  std::vector<Found> losses;  // See RecentLosses.
 
   ChangeFigures last_change;
   const Departure* diverging_master;  // The former master during a split brain, or null.

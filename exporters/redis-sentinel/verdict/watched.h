@@ -81,7 +81,6 @@ struct WatchedNode {
   long long busy_errors = 0;                // likewise
   WritePace pace;                           // while it is a master
   DatasetWatch dataset;
-  std::optional<Instant> lost_data;         // When it was last found to have lost data.
   RisingCounter rejected_connections{std::chrono::minutes(3)}, rejected_logins{std::chrono::seconds(10)};
   RisingCounter full_copies{std::chrono::minutes(5)};
   Rejections rejected_clients, rejected_writes;

@@ -49,8 +49,9 @@ TEST(DatasetWatch, WhatIsAResetAndWhatIsNot) {
   };
   for (auto& c : cases) {
     DatasetWatch watch;
-    for (auto& [info, in_use] : c.looks) watch.Step(info, in_use, At(0));
-    EXPECT_EQ(watch.resets(), c.resets) << c.what;
+    double resets = 0;
+    for (auto& [info, in_use] : c.looks) resets += watch.Step(info, in_use, At(0));
+    EXPECT_EQ(resets, c.resets) << c.what;
   }
 }
 

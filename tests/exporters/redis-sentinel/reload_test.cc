@@ -61,6 +61,7 @@ TEST(RedisReload, ReplacesTheEyesThatUseAChangedKey) {
           {"password: shop", "password: other", {"redis_application", "redis_route"}},
           {"command: GET a", "command: GET b", {"redis_application", "redis_route"}},
           {"read_settings: true", "read_settings: false", {"redis"}},
+          {"read_settings: true", "read_settings: true\n    persistence: aof", {"redis"}},
           {"rto: 20s", "rto: 30s", none},
       },
       Learn);
