@@ -450,7 +450,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: {{ if printf
-            "ha_cause_info{service='redis',scope=%q,cause=~'no_room|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            "ha_cause_info{service='redis',scope=%q,cause=~'no_room|protected_mode|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}new clients have failed{{
             else }}no writable master{{ end }} for {{ $value | humanizeDuration }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"

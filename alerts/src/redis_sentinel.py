@@ -24,7 +24,7 @@ OUTAGES = "RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite"
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
-NEW_CLIENTS = "no_room|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
+NEW_CLIENTS = "no_room|protected_mode|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
 
 
 def _by_node(series: str) -> str:

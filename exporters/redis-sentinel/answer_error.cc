@@ -62,6 +62,8 @@ bool IsOutOfClients(const absl::Status& error) { return OutOfClients(ErrorReplyO
 
 bool IsBusy(const absl::Status& error) { return CodeOf(ErrorReplyOf(error)) == "BUSY"; }
 
+bool IsInProtectedMode(const absl::Status& error) { return CodeOf(ErrorReplyOf(error)) == "DENIED"; }
+
 bool IsUnknownCommand(const absl::Status& error) { return ErrorReplyOf(error).starts_with(kUnknownCommandReply); }
 
 bool IsUnfamiliarError(std::string_view code) { return std::ranges::count(kRequestErrors, code) == 0; }

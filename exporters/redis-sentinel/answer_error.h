@@ -18,6 +18,8 @@ bool IsOutOfClients(const absl::Status& error);
 
 // Whether a script or a module command blocks the server.
 bool IsBusy(const absl::Status& error);
+// Whether the server refuses every client that does not connect through its loopback address.
+bool IsInProtectedMode(const absl::Status& error);
 // Whether the server does not know the command, or knows it by another name.
 bool IsUnknownCommand(const absl::Status& error);
 

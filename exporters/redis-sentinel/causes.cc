@@ -51,6 +51,9 @@ const Cause kNotAccepting{
     "not_accepting",
     "it accepts no new connections: it is out of file descriptors, bind changed, or a firewall blocks them",
     "Read its log, and try redis-cli from a client's host.", kNoMaster, FaultLevel::kOutage};
+const Cause kDeniesClients{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
+                           "Give it a password from its own host, and give that to its clients.", kNoMaster,
+                           FaultLevel::kOutage};
 const Cause kApplicationRejected{"application_rejected",
                                  "it rejects the application's user or password",
                                  "Check ACL LOG there. Users are not replicated.",

@@ -15,7 +15,7 @@ extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kUnknownMaster,
 // The same as kNotRunning, if no replica could copy what the master loads or have replaced it.
 extern const Cause kOnlyServerNotRunning;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
-extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails;
+extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails, kDeniesClients;
 // The Sentinels can neither tell clients where the master is, nor replace it.
 extern const Cause kNotMonitored;
 // It is unknown whether a server serves new clients.

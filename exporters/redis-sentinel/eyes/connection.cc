@@ -47,7 +47,8 @@ absl::Status RedisConnection::End(absl::Status status) {
 }
 
 absl::Status RedisConnection::Refused(absl::Status status) {
-  if (absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status))
+  // Protected mode is an outage, whose end has to be noticed at once. Redis does not log these refusals.
+  if (absl::IsUnauthenticated(status) || (absl::IsPermissionDenied(status) && !IsInProtectedMode(status)))
     refusal_ = {password_, Clock::now() + options_.pause_after_rejection, status};
   return End(std::move(status));
 }

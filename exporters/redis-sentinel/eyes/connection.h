@@ -29,7 +29,7 @@ using Results = std::vector<absl::StatusOr<Reply>>;  // one per command, in orde
 //   becomes readable.
 // - A session that ends with a batch in flight is Unavailable. The batch is not sent again: nobody
 //   knows whether it was executed, and a server that dies on a question is what we are here to see.
-// - Who refuses us (password, certificate, protected mode, every command of a batch) is left alone for
+// - Who refuses us (password, certificate, every command of a batch) is left alone for
 //   30 s or until password_file changes: he writes a line in his log each time. Until then the outcome
 //   is the refusal, in its own words. A server that has no password is asked all the same.
 //

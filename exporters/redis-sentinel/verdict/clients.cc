@@ -27,6 +27,7 @@ std::optional<Accepted> AcceptedBy(const std::string& server, const Membership& 
 
 const Cause* CauseForAllClients(const absl::Status& error) {
   if (IsOutOfClients(error)) return &kTooManyClients;
+  if (IsInProtectedMode(error)) return &kDeniesClients;
   return NetworkFaultOf(error) == NetworkFault::kCertificateExpired ? &kExpiredCertificate : nullptr;
 }
 

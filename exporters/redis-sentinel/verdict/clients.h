@@ -10,7 +10,7 @@
 #include "common/verdict/service.h"
 #include "exporters/redis-sentinel/verdict/membership.h"
 
-// Why any client would meet this error, whatever its login and place. Null if only the exporter might.
+// Why any client on another host would meet this error, whatever its login. Null if only the exporter might.
 const Cause* CauseForAllClients(const absl::Status& error);
 // The same, or else why the server rejects the application. Null if the server did not respond.
 const Cause* CauseForApplication(const absl::Status& error);

@@ -16,7 +16,7 @@ constexpr int kRepeated = 3;
 
 // Why a node that responds does not let the exporter in, or null.
 const Cause* WhyRejected(const absl::Status& status) {
-  if (CodeOf(ErrorReplyOf(status)) == "DENIED") return &kProtectedMode;
+  if (IsInProtectedMode(status)) return &kProtectedMode;
   return absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status) ? &kExporterRejected : nullptr;
 }
 
@@ -53,6 +53,7 @@ const Cause* WhyDegraded(const SetSnapshot& set, const std::string& name) {
     return nullptr;
   const WatchedNode& node = nodes.all.at(name);
   if (IsForeign(nodes.all, name)) return &kForeignServer;
+  if (node.last && IsInProtectedMode(node.last->status)) return &kProtectedMode;
   if (const Cause* cause = node.last ? CauseForAllClients(node.last->status) : nullptr) return cause;
   if (const Cause* cause = node.last ? WhyRejected(node.last->status) : nullptr)
     return absl::IsUnauthenticated(node.last->status) && cause == &kExporterRejected && IsDownForSentinels(set, name)
@@ -128,6 +129,7 @@ const Cause* FaultWhileUp(const Cause* cause) {
                                                                {&kExporterRejected, &kFewerReplicas},
                                                                {&kExpiredCertificate, &kLesserFault},
                                                                {&kNotAccepting, &kLesserFault},
+                                                               {&kDeniesClients, &kLesserFault},
                                                                {&kApplicationRejected, &kLesserFault},
                                                                {&kApplicationFails, &kLesserFault},
                                                                {&kNewClientUnchecked, &kLesserFault}};
@@ -280,7 +282,7 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     if (judged_as == nullptr && up.IsYes() && !is_blind) judged_as = FaultWhileUp(cause);
     if (judged_as == nullptr && up.IsUnknown()) judged_as = FaultWhileUnknown(cause);
     if (cause == &kNotRunning && IsOnlyServer(set)) cause = &kOnlyServerNotRunning;
-    auto is_same = [&](const Found& found) { return found.cause == cause && found.who == node; };
+    auto is_same = [&](const Found& found) { return found.cause->name == cause->name && found.who == node; };
     if (std::ranges::none_of(causes, is_same)) causes.push_back({cause, node, judged_as});
   };
   const auto unannounced = up.IsNo() ? UnannouncedMaster(set.nodes) : std::nullopt;

@@ -102,8 +102,9 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (node == nullptr) return;
   const bool is_master = look.node == announced();
   auto pings = [&] { return PingsOf(members_, look.node, e.end); };
-  const PollOutcome outcome = look.info ? node->refusal.Step(*look.info, look.ping, pings, e.begin, e.end)
-                                        : OutcomeOfError(members_, look.node, look.status, e);
+  PollOutcome outcome = look.info ? node->refusal.Step(*look.info, look.ping, pings, e.begin, e.end)
+                                  : OutcomeOfError(members_, look.node, look.status, e);
+  if (DeniesFormerClients(look.node, look.status)) outcome = PollOutcome::kRefusingWork;
   node->reached = node->reached || HasReached(outcome);
   const Result result = ClassifyPoll(members_, look.node, outcome, e.end);
 
@@ -138,10 +139,21 @@ void ReplicationSet::Step(const RedisEvidence& e, const SentinelLook& look, cons
     members_.sentinels.ObserveAbsence(look.sentinel, AbsenceIn(look), e.end);
     if (announced().empty() && members_.sentinels.MasterStaysRemoved(e.end)) RecallMaster(e.end);
     // Without a session, the regular poll is itself a new client.
-    if (CauseForAllClients(look.status) != nullptr) ObserveNewClient(e, look.sentinel, look.status, now);
+    const bool fails_clients = IsInProtectedMode(look.status) ? DeniesFormerClients(look.sentinel, look.status)
+                                                              : CauseForAllClients(look.status) != nullptr;
+    if (fails_clients) ObserveNewClient(e, look.sentinel, look.status, now);
     availability_.Settle(e.end, ContextAt(now));
   }
   split_brain_.ObserveSentinels(members_, e.end, service());
+}
+
+// A server that has always been in protected mode may have only local clients. One that was discovered after the
+// service had been seen up takes the place of another, as a pod at a new address does.
+bool ReplicationSet::DeniesFormerClients(const std::string& server, const absl::Status& status) const {
+  if (!IsInProtectedMode(status)) return false;
+  const std::string& last_master = service().last_holder();
+  const bool is_configured = std::ranges::any_of(options_.servers, [&](auto& other) { return ToText(other) == server; });
+  return members_.nodes.Of(server).answered != Instant() || server == last_master || (!last_master.empty() && !is_configured);
 }
 
 void ReplicationSet::RecordFoundThrough() {

@@ -47,6 +47,7 @@ class ReplicationSet {
  private:
   void ConfigureRoute();
   void RecordFoundThrough();
+  bool DeniesFormerClients(const std::string& server, const absl::Status& status) const;
   void RecallMaster(Instant at);
   void ObserveView(const RedisEvidence& evidence, const SentinelLook& look, const MasterView& reported, const Now& now);
   void ObserveNewClient(const Look& poll, const std::string& server, const absl::Status& status, const Now& now);
