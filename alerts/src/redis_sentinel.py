@@ -25,6 +25,8 @@ WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
 NEW_CLIENTS = "no_room|protected_mode|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
+# A cause that names no server is the obstacle to a failover, unless it is one of these.
+OBSTACLE = "ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often'}"
 
 
 def _by_node(series: str) -> str:
@@ -168,7 +170,7 @@ RULES: list[Rule] = [
         description="""
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
-            (ha_cause_info{service='redis',scope=%q,who=''})" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
+            (""" + OBSTACLE + """)" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
             end }}This has lasted longer than a failover may take. Check the master from its console or from a client's host,
             because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
             whatever their master loads.""",
@@ -271,7 +273,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_blocked:fresh{reason="pause"}""",
         summary="""
             {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
-            (ha_cause_info{service='redis',scope=%q,who=''})" $labels.master_name | query }}{{ range . }} {{ .Labels.is
+            (""" + OBSTACLE + """)" $labels.master_name | query }}{{ range . }} {{ .Labels.is
             }}{{ end }}{{ else }}{{ range printf "redis:failover_blocked:fresh{master_name='%s'}"
             $labels.master_name | query }} {{ .Labels.reason }}{{ end }}{{ end }}""",
         description="""

@@ -60,6 +60,7 @@ tests:
       - {series: 'ha_cause_info{service="redis",scope="b",who="n1",cause="aof",is="the disk is full"}', values: 1x40}
       - {series: 'ha_cause_info{service="redis",scope="a",who="n2",cause="rdb",is="it could not save"}', values: 1x40}
       - {series: 'ha_cause_info{service="redis",scope="a",who="",cause="tilt",is="they are in TILT"}', values: 1x40}
+      - {series: 'ha_cause_info{service="redis",scope="a",who="",cause="fails_often",is="it is no obstacle"}', values: 1x40}
     alert_rule_test:
       - eval_time: 60s
         alertname: RedisNoMaster

@@ -36,7 +36,7 @@ std::string_view WordsOf(Eligibility eligibility) {
 
 // "10.0.0.1:6379: it is still loading its data"
 std::string InWords(const SetSnapshot& set, const Found& found) {
-  const std::string is = TextOf(set.nodes, found);
+  const std::string is = TextOf(set.nodes, found) + (found.detail.empty() ? "" : " (" + found.detail + ")");
   return found.who.empty() ? Capitalised(is) : found.who + ": " + is;
 }
 
@@ -186,6 +186,7 @@ ReportCard TwoMastersCard(const SetSnapshot& set) {
 std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& faults) {
   const std::string& server = faults.at(0).who;
   if (set.removed) return "clients cannot find it through the Sentinels";
+  if (faults.at(0).cause == &kFailsOften || faults.at(0).cause == &kRouteFailsOften) return faults.at(0).cause->is;
   if (server.empty()) return "no failover is possible";
   const bool is_only = std::ranges::count(faults, server, &Found::who) == std::ssize(faults);
   return is_only ? "one node needs attention" : "some nodes need attention";
@@ -201,12 +202,20 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
   std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.fault().level; });
   for (auto& found : causes) {
     card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(set, found) + ".");
-    if (!is_note(found) && !found.cause->do_now.empty())
-      card.rows.emplace_back(found.who.empty() ? "Do now" : "Do now on " + found.who, found.cause->do_now);
+    const std::pair<std::string, std::string> advice(found.who.empty() ? "Do now" : "Do now on " + found.who,
+                                                     found.cause->do_now);
+    if (!is_note(found) && !advice.second.empty() && std::ranges::count(card.rows, advice) == 0)
+      card.rows.push_back(advice);
   }
   std::erase_if(causes, is_note);
   if (causes.empty()) return card;
-  card.title += ", but " + std::string(Reservation(set, causes));
+  if (const Cause* worst = causes.at(0).cause; worst == &kOftenDown || worst == &kRouteOftenDown) {
+    card.title = (worst == &kOftenDown ? "Redis " : "The address of Redis ") + set.nodes.master_name +
+                 " is down again and again";
+    card.lead = holder + " is the master and accepts writes at the moment.";
+  } else {
+    card.title += ", but " + std::string(Reservation(set, causes));
+  }
   card.runbook = causes.at(0).cause->runbook;
   AddClientError(set, causes, card);
   AddMasterError(set.nodes, card);
@@ -222,7 +231,7 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
     std::erase_if(causes, [&](auto& found) { return found.cause->name == obstacle->name; });
   const bool is_up = line.up == true && !line.split_brain;
   const std::optional<ReportCard> route = is_up ? RouteCard(set) : std::nullopt;
-  const std::vector<Found>& recent = set.losses;
+  const std::vector<Found> recent = RecentFaultsOf(set);
   if (is_up) causes.insert(causes.begin(), recent.begin(), recent.end());
   ReportCard card = line.up == false   ? DownCard(set, causes, obstacle, line.down_unix_seconds)
                     : !line.up         ? UnknownCard(set, causes, sentinel_errors)
@@ -232,6 +241,7 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   // These do not explain the present failure.
   if (!is_up || route)
     for (auto& found : recent) card.rows.emplace_back("Also", InWords(set, found) + ".");
+  if (WorstLevel(recent) == FaultLevel::kOutage) card.grade = Grade::kDown;
   if (set.options.standalone()) card.lead += " There is no automatic failover.";
   if (const std::string change = set.service.RecentChange(set.nodes.now); !change.empty())
     card.rows.emplace_back("Last change", change);

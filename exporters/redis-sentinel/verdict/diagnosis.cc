@@ -327,3 +327,12 @@ std::vector<Found> CausesOfRoute(const SetSnapshot& set) {
   const Cause* cause = set.route->cause();
   return {{cause, set.route->address(), up.IsNo() ? &kRouteFails : FaultWhileUnknown(cause)}};
 }
+
+std::vector<Found> RecentFaultsOf(const SetSnapshot& set) {
+  std::vector<Found> faults;
+  for (const Service* service : {&set.service, set.route != nullptr ? &set.route->service() : nullptr})
+    if (const auto repeated = service != nullptr ? service->RepeatedOutages(set.nodes.now) : std::nullopt)
+      faults.push_back(*repeated);
+  faults.insert(faults.end(), set.losses.begin(), set.losses.end());
+  return faults;
+}

@@ -13,6 +13,8 @@
 std::vector<Found> CausesOf(const SetSnapshot& set);
 // Why the address that clients use is down or in an unknown state. Empty if it is up or not configured.
 std::vector<Found> CausesOfRoute(const SetSnapshot& set);
+// The faults that outlast their moment: outages of the master or the route that keep recurring, and lost data.
+std::vector<Found> RecentFaultsOf(const SetSnapshot& set);
 // Why the announced master accepts no writes. Null if it does, or if the cause is unknown.
 const Cause* WhyDown(const WatchedNodes& nodes);
 // The text of a cause, with the address of an unknown master in it. It fits into a label.
