@@ -461,7 +461,7 @@ groups:
             (ha_cause_info{service='redis',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}{{
             .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
-            (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
             }}. {{ end }}This has lasted longer than a failover may take. Check the master from its console or from a
             client's host, because only the link to it may have failed. Read the runbook before you start or promote a
@@ -1070,7 +1070,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
-            (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ range . }} {{
             .Labels.is }}{{ end }}{{ else }}{{ range printf
             "redis:failover_blocked:fresh{master_name=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.master_name

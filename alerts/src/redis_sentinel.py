@@ -26,7 +26,7 @@ OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
 NEW_CLIENTS = "no_room|protected_mode|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored"
 # A cause that names no server is the obstacle to a failover, unless it is one of these.
-OBSTACLE = "ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often'}"
+OBSTACLE = "ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed'}"
 
 
 def _by_node(series: str) -> str:

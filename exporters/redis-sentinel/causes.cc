@@ -454,6 +454,11 @@ const Cause kRouteOftenDown{"route_often_down", "the address that clients use fa
 const Cause kRouteFailsOften{"route_fails_often", "the address that clients use fails now and then", kCompareOutages,
                              "ServiceFailsOften", FaultLevel::kDefect};
 
+const Cause kUnexplainedOutage{"unexplained", "it has not yet been seen to accept writes again", "", kNoMaster,
+                               FaultLevel::kOutage};
+const Cause kUnconfirmed{"unconfirmed", "no poll has shown whether it accepts writes", "", kNobodyLooking,
+                         FaultLevel::kDanger};
+
 const Cause kAofFails{"aof_fails", "it cannot write its append-only file", "", "RedisAofWriteFailing",
                       FaultLevel::kDanger};
 const Cause kNoFailover{"no_failover", "the Sentinels could not have failed over", "", kFailoverNotPossible,

@@ -115,6 +115,9 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
     const std::string site = SiteOfServer(snapshot.options.sites, sentinel);
     if (!site.empty()) out.Add(kSentinelSite, {sentinel, site}, 1);
   }
+  // Sentinels that respond and monitor nothing have no cause, because their masters were retired on purpose.
+  if (snapshot.sets.empty() && !SentinelErrors(snapshot).empty())
+    ShowCauses("redis", snapshot.options.name, {{&kNoSentinel}}, out);
   for (auto& [name, set] : snapshot.sets) {
     out.Add(kDeployment, {set.nodes.master_name, snapshot.options.name}, 1);
     ShowSet(set, out);

@@ -17,5 +17,9 @@ Report DescribeMaster(const SetSnapshot& set, const std::string& sentinel_errors
 // The outages, failovers and incidents of a master. An open outage names its cause.
 std::vector<Story> EventsOf(const SetSnapshot& set);
 
+// The causes that are exported for a master. They reach the level of its grade, so that a fault on the status page
+// raises an alert. The service adds its repeated outages itself.
+std::vector<Found> ExportedCausesOf(const SetSnapshot& set);
+
 // Adds all series of one replication set.
 void ShowSet(const SetSnapshot& set, Samples& out);

@@ -68,14 +68,17 @@ void ShowRefusal(const WatchedNodes& nodes, Samples& out) {
   for (auto* refusal : kWriteRefusals) out.Add(kRefusing, {nodes.master_name, refusal->name}, refusal == reason);
 }
 
-void ShowCausesOfMaster(const SetSnapshot& set, Samples& out) {
+}  // namespace
+
+std::vector<Found> ExportedCausesOf(const SetSnapshot& set) {
   std::vector<Found> causes = CausesWithObstacles(set);
+  const FaultLevel worst = WorstLevel(causes);
+  if (set.headline.up == false && worst < FaultLevel::kOutage) causes.push_back({&kUnexplainedOutage, set.nodes.announced});
+  if (!set.headline.up && worst < FaultLevel::kDanger) causes.push_back({&kUnconfirmed, set.nodes.announced});
   causes.insert(causes.end(), set.losses.begin(), set.losses.end());
   for (Found& found : causes) found.wording = TextOf(set.nodes, found);
-  ShowCauses("redis", set.nodes.master_name, causes, out);
+  return causes;
 }
-
-}  // namespace
 
 void ShowSet(const SetSnapshot& set, Samples& out) {
   const WatchedNodes& nodes = set.nodes;
@@ -94,7 +97,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowLists(nodes, set.views, out);
   ShowLoop(nodes, out);
   ExportViews(set, out);
-  ShowCausesOfMaster(set, out);
+  ShowCauses("redis", name, ExportedCausesOf(set), out);
   if (set.route != nullptr) {
     set.route->service().Show(nodes.now, {}, out);
     ShowCauses(set.route->service().options().service, name, CausesOfRoute(set), out);

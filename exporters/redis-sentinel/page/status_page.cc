@@ -150,15 +150,14 @@ ReportCard RivalMastersCard(const SetSnapshot& set) {
   return card;
 }
 
-// Replaces the card of a master that is up, if clients cannot reach it through their address or that is unknown.
+// Replaces the card of a master that is not down, if more is wrong with the address that clients use.
 std::optional<ReportCard> RouteCard(const SetSnapshot& set) {
   const std::vector<Found> causes = CausesOfRoute(set);
-  if (causes.empty()) return {};
+  if (causes.empty() || set.headline.up == false || set.headline.split_brain) return {};
   const Headline route = set.route->service().Summary(set.nodes.now);
-  // A single failure at the start is not an outage yet.
-  if (!route.up && set.route->service().Known(set.nodes.now)) return {};
+  if (!set.headline.up && !route.up) return {};
   const std::string lead =
-      set.nodes.announced + " is the master and accepts writes" +
+      (set.headline.up ? set.nodes.announced + " is the master and accepts writes" : "The master may be up") +
       (route.up ? ", but clients have not reached it " + ForSince(route.down_unix_seconds, set.nodes.now) : "") + ".";
   ReportCard card =
       CardOf("the address of Redis " + set.nodes.master_name, Tri(route.up), lead, causes, "RedisWriteRouteDown");
@@ -230,18 +229,18 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   if (line.up != true && obstacle != nullptr)
     std::erase_if(causes, [&](auto& found) { return found.cause->name == obstacle->name; });
   const bool is_up = line.up == true && !line.split_brain;
-  const std::optional<ReportCard> route = is_up ? RouteCard(set) : std::nullopt;
+  const std::optional<ReportCard> route = RouteCard(set);
   const std::vector<Found> recent = RecentFaultsOf(set);
   if (is_up) causes.insert(causes.begin(), recent.begin(), recent.end());
-  ReportCard card = line.up == false   ? DownCard(set, causes, obstacle, line.down_unix_seconds)
+  ReportCard card = route              ? *route
+                    : line.up == false ? DownCard(set, causes, obstacle, line.down_unix_seconds)
                     : !line.up         ? UnknownCard(set, causes, sentinel_errors)
                     : line.split_brain ? TwoMastersCard(set)
-                    : route            ? *route
                                        : UpCard(set, causes, line.holder);
   // These do not explain the present failure.
   if (!is_up || route)
     for (auto& found : recent) card.rows.emplace_back("Also", InWords(set, found) + ".");
-  if (WorstLevel(recent) == FaultLevel::kOutage) card.grade = Grade::kDown;
+  if (std::max(WorstLevel(causes), WorstLevel(recent)) == FaultLevel::kOutage) card.grade = Grade::kDown;
   if (set.options.standalone()) card.lead += " There is no automatic failover.";
   if (const std::string change = set.service.RecentChange(set.nodes.now); !change.empty())
     card.rows.emplace_back("Last change", change);

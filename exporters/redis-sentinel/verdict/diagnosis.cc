@@ -140,7 +140,7 @@ const Cause* FaultWhileUp(const Cause* cause) {
 
 // Likewise while it is unknown whether they are.
 const Cause* FaultWhileUnknown(const Cause* cause) {
-  return cause == &kNotMonitored || cause == &kProtectedMode || cause == &kRouteSilent ? &kStateUnknown : nullptr;
+  return cause == &kNotMonitored || cause == &kProtectedMode ? &kStateUnknown : nullptr;
 }
 
 }  // namespace
@@ -314,7 +314,9 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     for (auto& found : DegradationsOf(set)) add(found.cause, found.who, found.judged_as);
   if (const Cause* obstacle = set.quorum ? set.quorum->obstacle : nullptr) {
     const bool is_alone = set.quorum->replicas == 0 && set.options.expected_replicas == 0 && set.node_names.size() == 1;
-    const bool is_intended = is_alone && (obstacle == &kNoEligibleReplica || obstacle == &kNoQuorum);
+    // Sentinels that cannot query the master never learn of its replicas. See also the rule redis:alone.
+    const bool hides_replicas = obstacle == &kSentinelsRejected || obstacle == &kSentinelsCutOff;
+    const bool is_intended = is_alone && !hides_replicas && obstacle->alert == kNoFailover.alert;
     add(obstacle, "", is_intended ? &kIntended : nullptr);
   }
   return causes;
@@ -322,10 +324,11 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
 
 std::vector<Found> CausesOfRoute(const SetSnapshot& set) {
   if (set.route == nullptr || set.route->cause() == nullptr) return {};
-  const Tri up(set.route->service().Summary(set.nodes.now).up);
-  if (up.IsYes()) return {};
-  const Cause* cause = set.route->cause();
-  return {{cause, set.route->address(), up.IsNo() ? &kRouteFails : FaultWhileUnknown(cause)}};
+  const Service& route = set.route->service();
+  const Tri up(route.Summary(set.nodes.now).up);
+  // A single failure at the start is not an outage yet.
+  if (up.IsYes() || (up.IsUnknown() && route.Known(set.nodes.now))) return {};
+  return {{set.route->cause(), set.route->address(), up.IsNo() ? &kRouteFails : &kStateUnknown}};
 }
 
 std::vector<Found> RecentFaultsOf(const SetSnapshot& set) {

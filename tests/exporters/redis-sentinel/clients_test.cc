@@ -13,6 +13,7 @@
 #include "exporters/redis-sentinel/verdict/diagnosis.h"
 #include "tests/exporters/redis-sentinel/course.h"
 #include "tests/exporters/redis-sentinel/fake_redis.h"
+#include "tests/exporters/redis-sentinel/single_server.h"
 
 namespace clients_test {
 
@@ -204,6 +205,32 @@ TEST_F(Clients, AProxyWithoutInfoIsUnknownUnlessTheApplicationWorks) {
   EXPECT_EQ(Status().now.grade, Grade::kUnknown);
   Run(10, [&] { Post(RouteLook{"mymaster", unsupported, absl::OkStatus()}); });
   EXPECT_EQ(Value("ha_service_up", "redis_rw"), 1);
+}
+
+TEST_F(Clients, ARouteThatIsDownIsRedAlsoIfTheMasterRejectsTheExporter) {
+  UseRoute();
+  Run(5);
+  nodes[k1] = ErrorOf("WRONGPASS");
+  Run(15, [&] { Post(RouteLook{"mymaster", SystemError("proxy", ECONNREFUSED)}); });
+  EXPECT_EQ(Status().now.title, "The address of Redis mymaster is down");
+}
+
+TEST_F(Clients, AMasterThatIsAloneNeedsNoMajorityOfSentinels) {
+  nodes = {{k1, MasterInfo()}};
+  sentinels = {kS1};
+  change_view = [](MasterView& view) {
+    view.replicas.clear();
+    view.master.quorum = 1;
+    for (auto& peer : view.sentinels) peer.flags.s_down = true;
+  };
+  Run(5);
+  EXPECT_EQ(ExportedFaults(deployment, NowAt(end)),
+            "sentinel_missing defect RedisSentinelMissing,sentinel_missing defect RedisSentinelMissing");
+}
+
+TEST_F(Clients, SentinelsThatHaveNeverRespondedAreACause) {
+  Step(SentinelFailed(1, 1.5, kS1));
+  EXPECT_EQ(ExportedFaults(deployment, NowAt(end)), "no_sentinel danger RedisNoSentinelAnswers");
 }
 
 TEST_F(Clients, ACertificateThatOnlyTheExporterDistrustsIsNoFailureOfTheApplication) {
@@ -423,6 +450,7 @@ TEST_F(RemovedMaster, IsRetiredIfItsServersStop) {
   EXPECT_FALSE(service().open_outage());
   RunRemoved(10);
   EXPECT_TRUE(deployment.sets().empty());
+  EXPECT_EQ(ExportedFaults(deployment, NowAt(end)), "");  // Any would raise RedisNeedsAttention.
 }
 
 TEST_F(RemovedMaster, IsAlsoRetiredIfItsServersStopLate) {

@@ -310,6 +310,15 @@ std::string Contradiction(const ReplicationSet& set, const Now& now) {
     return "it would not survive, and no cause";
   if (line.up == true && page.now.grade == Grade::kGood && WorstLevel(causes) != FaultLevel::kNote)
     return "it works, and " + std::string(causes[0].cause->name);
+  const FaultLevel worst =
+      std::max(WorstLevel(ExportedCausesOf(set.Snapshot(now))), WorstLevel(RecentFaultsOf(set.Snapshot(now))));
+  if ((page.now.grade == Grade::kGood) != (worst == FaultLevel::kNote))
+    return "only one of them has a fault: " + page.now.title;
+  if ((page.now.grade == Grade::kDown) != (worst == FaultLevel::kOutage))
+    return "only one of them has an outage: " + page.now.title;
+  const bool is_failing =
+      line.up == false || line.split_brain || set.service().RecentDowntime(now).frequency == Frequency::kOften;
+  if (worst == FaultLevel::kOutage && !is_failing) return "nothing fails, and a cause is an outage";
   return "";
 }
 
