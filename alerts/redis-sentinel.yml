@@ -1292,10 +1292,26 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # A writable replica returns no error, and the writes are lost all the same.
       - alert: RedisReadOnlyErrors
         expr: >-
-          redis:node_errors:increase3m{error="READONLY"} and time() - timestamp(redis:node_errors:increase3m) < 90
-          unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+          (
+            redis:node_errors:increase3m{error="READONLY"} and time() - timestamp(redis:node_errors:increase3m) < 90
+            unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+          )
+          or on (namespace, env, environment, team, master_name, node) (
+            max by (namespace, env, environment, team, master_name, node) (
+              increase(redis_sentinel_replication_local_writes_total[3m])
+            )
+            and on (namespace, env, environment, team, master_name, node) label_replace(
+              label_replace(
+                ha_cause_info{service="redis",cause="writes_stay_on_replica",exported_service=""}
+                and time() - timestamp(ha_cause_info) < 90,
+                "node", "$1", "who", "(.+)"
+              ),
+              "master_name", "$1", "scope", "(.+)"
+            )
+          )
         for: 4m
         keep_firing_for: 2m
         labels:
@@ -1311,8 +1327,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
-            the master{{ range printf "group by (who, is)
+            They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes.
+            CLIENT LIST on this replica shows the clients. Point them at the master{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'writes_to_replica',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.

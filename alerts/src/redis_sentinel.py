@@ -515,15 +515,18 @@ RULES: list[Rule] = [
 
     alert(
         "RedisReadOnlyErrors", P1, for_="4m",
+        why="A writable replica returns no error, and the writes are lost all the same.",
         expr="""
             redis:node_errors:increase3m{error="READONLY"}
-            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
+            unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0
+            or on (master_name, node) max by (master_name, node) (increase(redis_sentinel_replication_local_writes_total[3m]))
+            and on (master_name, node) """ + _nodes_with("writes_stay_on_replica"),
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: clients tried to write to this replica {{ $value |
             humanize }} times in the last three minutes""",
         description="""
-            They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at
-            the master"""
+            They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes. CLIENT
+            LIST on this replica shows the clients. Point them at the master"""
         + causes("redis", "master_name", "writes_to_replica") + ".",
         dashboard=FAILOVER, of="master_name"),
 

@@ -161,6 +161,10 @@ const Cause kRepeatedFullCopies{
     "Read the master's log, which names the limit.", kReplicaMissing, FaultLevel::kDefect};
 const Cause kWritesToReplica{"writes_to_replica", "it is a replica, and clients keep trying to write to it",
                              "Point those clients at the master.", "RedisReadOnlyErrors", FaultLevel::kDanger};
+const Cause kWritesStayOnReplica{
+    "writes_stay_on_replica", "it is a replica, and accepts a third or more of all writes, which reach no other node",
+    "Run SAVE there, and copy its dump.rdb elsewhere. Then point those clients at the master.", "RedisReadOnlyErrors",
+    FaultLevel::kDanger};
 const Cause kWritableReplica{"writable_replica",
                              "it is a replica but accepts writes, which never reach the master",
                              "Run CONFIG SET replica-read-only yes there.",

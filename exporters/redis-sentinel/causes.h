@@ -53,6 +53,8 @@ extern const std::vector<const Cause*> kFailoverObstacles;
 extern const Cause kRejectsManyClients, kRejectsSomeClients, kRejectsManyWrites, kRejectsSomeWrites,
     kSomeWritesToReplica;
 extern const Cause kCanaryOftenFails, kRefusedConnections;
+// A writable replica accepts the writes that are meant for the master.
+extern const Cause kWritesStayOnReplica;
 // A working node misses an objective, or endangers its data.
 extern const Cause kReplicationLoop, kPersistenceOff, kRewriteFailed, kReplicaLags, kMemoryNearLimit, kClientsNearLimit,
     kBacklogBelowObjective, kShortBacklog;

@@ -48,3 +48,14 @@ tests:
           - {labels: '{alertname="RedisDatasetReset",master_name="a"}', value: 1}
           - {labels: '{alertname="RedisNeedsAttention",master_name="b"}', value: 1}
           - {labels: '{alertname="RedisReplicaMissing",master_name="b"}', value: 1}
+
+  - name: "RedisReadOnlyErrors: replica a keeps accepting the writes; b did so for less than a minute"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_replication_local_writes_total{master_name="m",node="a"}', values: 0+50x40}
+      - {series: 'ha_cause_info{service="redis",scope="m",who="a",cause="writes_stay_on_replica"}', values: 1x40}
+      - {series: 'redis_sentinel_replication_local_writes_total{master_name="m",node="b"}', values: 0 50x40}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (node) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"})'
+        exp_samples: [{labels: '{node="a"}', value: 1}]

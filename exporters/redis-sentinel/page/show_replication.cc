@@ -35,6 +35,10 @@ const MetricTable<ReplicaLag, 2> kLag({"master_name", "node"}, {
      "last poll.",
      &ReplicaLag::seconds},
 });
+const Metric kLocalWrites("redis_sentinel_replication_local_writes_total", Type::kCounter,
+                          "Changes that clients made on a writable replica, while they were a third or more of all "
+                          "changes. They reach no other node.",
+                          "master_name", "node");
 const Metric kHeadroom("redis_sentinel_replication_backlog_headroom_seconds", Type::kGauge,
                        "How long a replica may be disconnected without a full resync: the size of the "
                        "master's backlog divided by its write rate of about the last minute.",
@@ -52,6 +56,7 @@ void ShowReplicas(const WatchedNodes& nodes, Samples& out) {
     };
     if (info->link_up) out.Add(kLink, labels, *info->link_up && !IsForeign(nodes.all, name));
     if (info->sync_in_progress) out.Add(kSync, labels, *info->sync_in_progress);
+    out.Add(kLocalWrites, labels, replica.local_writes.total());
     since(kLastIo, info->last_io);
     since(kLinkDown, info->link_down);
     if (auto lag = LagOf(replica, nodes)) kLag.Add(out, labels, *lag);

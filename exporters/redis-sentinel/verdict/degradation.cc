@@ -52,7 +52,8 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   if (name == set.nodes.announced) causes = FaultsOfMaster(set, node);
   causes.push_back(is_replica ? CauseOfRejections(node.rejected_writes, kWritesToReplica, kSomeWritesToReplica, now)
                               : CauseOfRejections(node.rejected_writes, kRejectsManyWrites, kRejectsSomeWrites, now));
-  if (is_replica && info.replica_read_only == false) causes.push_back(&kWritableReplica);
+  if (is_replica && info.replica_read_only == false)
+    causes.push_back(node.local_writes.AreHarmful(now) ? &kWritesStayOnReplica : &kWritableReplica);
   if (IsInLoop(set.nodes, name)) causes.push_back(&kReplicationLoop);
   if (LacksPersistence(info, set.options.persistence)) causes.push_back(&kPersistenceOff);
   if (info.aof_enabled == true && info.aof_rewrite_ok == false) causes.push_back(&kRewriteFailed);

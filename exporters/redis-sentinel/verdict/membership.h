@@ -39,6 +39,7 @@ class NodeRegistry {
   // The nodes to poll. Former members are included for `forget_after`.
   std::set<std::string> Names(const std::string& master, Instant now) const;
   Duration stale_after() const { return stale_after_; }
+  double canary_writes_per_second() const { return canary_writes_per_second_; }
 
   // Which process held the data at each address survives a restart, as a JSON object.
   JsonValue Save(const Now& now) const;

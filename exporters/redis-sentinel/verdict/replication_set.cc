@@ -115,6 +115,8 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (const Cause* cause = WhyMasterWasSilent(*node, look, e.end)) ExplainOutage({cause, look.node}, node->silence->first, now);
   if (incidents_.ObserveNode(look, *node, members_, e.end, now)) availability_.NoteTrouble(e.end);
   members_.nodes.Observe(e, look, result, StandingOf(members_, look.node, e.end));
+  if (look.info)
+    node->local_writes.Observe(*look.info, NodesAt(now).Answer(announced()), members_.nodes.canary_writes_per_second(), e.end);
 
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());
   if (split_brain_.proven()) availability_.PollFast(e.end);

@@ -10,6 +10,7 @@
 #include "common/verdict/seen.h"
 #include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/verdict/dataset_watch.h"
+#include "exporters/redis-sentinel/verdict/local_writes.h"
 #include "exporters/redis-sentinel/verdict/rejections.h"
 #include "exporters/redis-sentinel/verdict/write_mark.h"
 #include "exporters/redis-sentinel/verdict/write_pace.h"
@@ -85,6 +86,7 @@ struct WatchedNode {
   RisingCounter full_copies{std::chrono::minutes(5)};
   Rejections rejected_clients, rejected_writes;
   Rejections denied_writes;  // A part of rejected_clients that no number of successful reads outweighs.
+  LocalWrites local_writes;
 
   const Rejections& RejectedClients(Instant now) const {
     return denied_writes.AreHarmful(now) ? denied_writes : rejected_clients;

@@ -607,6 +607,33 @@ TEST_F(KnownCauses, ClientsThatKeepWritingToAReplica) {
   EXPECT_EQ(Causes(), k2 + " writes_to_replica");
 }
 
+TEST_F(KnownCauses, AWritableReplicaPagesOnlyIfItAcceptsALargeShareOfTheWrites) {
+  struct Case {
+    std::string what;
+    int on_master, on_replica, expired;  // In a second.
+    int delay_seconds;                   // The replica catches up in the course of the test.
+    std::string cause;
+  };
+  for (const Case& c : std::vector<Case>{{"all writes", 0, 1, 0, 0, "writes_stay_on_replica"},
+                                         {"half of the writes", 50, 50, 0, 0, "writes_stay_on_replica"},
+                                         {"a few writes", 50, 1, 0, 0, "writable_replica"},
+                                         {"keys expire", 50, 0, 50, 0, "writable_replica"},
+                                         {"it catches up", 50, 0, 0, 100, "writable_replica"}}) {
+    RestartExporter();
+    nodes[k2]->replica_read_only = false;
+    const int begin = second;
+    Run(90, [&] {
+      const int replicated = std::min(second, 2 * second - begin - c.delay_seconds) + 100;
+      master().unsaved_changes = master().offset_bytes = c.on_master * (second + 100);
+      master().expired_keys_total = c.expired * second;
+      nodes[k2]->offset_bytes = nodes[k3]->offset_bytes = c.on_master * replicated;
+      nodes[k2]->unsaved_changes = (c.on_master + c.expired) * replicated + c.on_replica * second;
+    });
+    EXPECT_EQ(Causes(), k2 + " " + c.cause) << c.what;
+    master().unsaved_changes.reset();
+  }
+}
+
 TEST_F(KnownCauses, RejectionsCountByTheirShareOfTheWorkFromTheStart) {
   struct Case {
     std::string node, error;
