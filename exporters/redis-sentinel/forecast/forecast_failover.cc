@@ -200,8 +200,9 @@ bool CheckRivals(const Scenario& scenario, const MasterView& view, const Monitor
       return unknown("The Sentinels have no current information about " + name + ".",
                      "Wait 10 s. If that does not help, check their connection to it.");
   }
-  if (view.master.replicas > std::ssize(view.replicas))
-    return unknown("The Sentinels may promote a replica that they hide.", "Set replica-announced yes on it.");
+  if (HiddenCandidates(scenario.set, view) > 0)
+    return unknown("The Sentinels may promote a replica that they hide.",
+                   "Set replica-announced yes or replica-priority 0 on it.");
   return true;
 }
 

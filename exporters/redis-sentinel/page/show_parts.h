@@ -21,7 +21,7 @@ void ShowVouchedReplicas(const SetSnapshot& set, Samples& out);
 void ShowMaster(const WatchedNodes& nodes, Samples& out);
 
 // Adds the number of stale entries in the Sentinels' lists, and of replicas that are missing from those lists.
-void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& out);
+void ShowLists(const SetSnapshot& set, Samples& out);
 // Adds whether some replicas follow each other in a loop.
 void ShowLoop(const WatchedNodes& nodes, Samples& out);
 

@@ -94,7 +94,7 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowReplicas(nodes, out);
   ShowVouchedReplicas(set, out);
   ShowMaster(nodes, out);
-  ShowLists(nodes, set.views, out);
+  ShowLists(set, out);
   ShowLoop(nodes, out);
   ExportViews(set, out);
   ShowCauses("redis", name, ExportedCausesOf(set), out);

@@ -38,7 +38,9 @@ void Vote(Gone& all, const Instance& instance, bool gone) {
 
 }  // namespace
 
-void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& out) {
+void ShowLists(const SetSnapshot& set, Samples& out) {
+  const WatchedNodes& nodes = set.nodes;
+  const SentinelViews& views = set.views;
   if (views.empty()) return;
   Gone sentinels, replicas;
   for (auto* view : views) {
@@ -60,7 +62,7 @@ void ShowLists(const WatchedNodes& nodes, const SentinelViews& views, Samples& o
   out.Add(kGhostSentinels, {nodes.master_name}, count(sentinels));
   out.Add(kGhostReplicas, {nodes.master_name}, count(replicas));
   if (master != nullptr && master->replicas)
-    out.Add(kUnknownReplicas, {nodes.master_name}, static_cast<double>(UnlistedReplicas(nodes, views).size()));
+    out.Add(kUnknownReplicas, {nodes.master_name}, static_cast<double>(UnknownReplicas(set).size()));
 }
 
 void ShowLoop(const WatchedNodes& nodes, Samples& out) {

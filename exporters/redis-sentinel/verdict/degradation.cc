@@ -75,7 +75,7 @@ void AddMissingServers(const SetSnapshot& set, std::vector<Found>& faults) {
   if (set.options.redis_nodes && std::ssize(MemberNodes(set)) <= set.options.expected_replicas)
     faults.push_back({&kFewerReplicas, master});
   if (set.views.empty() || !set.quorum) return;
-  for (auto& replica : UnlistedReplicas(set.nodes, set.views)) faults.push_back({&kUnlistedReplica, replica});
+  for (auto& replica : UnknownReplicas(set)) faults.push_back({&kUnlistedReplica, replica});
   if (std::ssize(set.expected_sentinels) < expected_sentinels) faults.push_back({&kFewerSentinels, master});
   if (set.quorum->reachable >= set.quorum->known) return;
   const bool is_surplus = expected_sentinels > 0 && set.quorum->reachable >= expected_sentinels;
@@ -108,17 +108,24 @@ bool IsInLoop(const WatchedNodes& nodes, std::string name) {
   return true;
 }
 
-std::vector<std::string> UnlistedReplicas(const WatchedNodes& nodes, const SentinelViews& views) {
+std::vector<std::string> UnlistedReplicas(const Info& master, const SentinelViews& views) {
   std::vector<std::string> unlisted;
-  const Info* master = nodes.Answer(nodes.announced);
-  if (master == nullptr || !master->replicas) return unlisted;
-  for (auto& replica : *master->replicas) {
+  if (!master.replicas) return unlisted;
+  for (auto& replica : *master.replicas) {
     auto lists_it = [&](auto* view) {
       return std::ranges::count(view->reported.replicas, replica.address, &Instance::address) > 0;
     };
     if (std::ranges::none_of(views, lists_it)) unlisted.push_back(ToText(replica.address));
   }
   return unlisted;
+}
+
+std::vector<std::string> UnknownReplicas(const SetSnapshot& set) {
+  const Info* master = set.nodes.Answer(set.nodes.announced);
+  if (master == nullptr) return {};
+  std::vector<std::string> unknown = UnlistedReplicas(*master, set.views);
+  std::erase_if(unknown, [&](const std::string& name) { return set.hidden_replicas.contains(name); });
+  return unknown;
 }
 
 std::vector<Mismatch> MismatchesOf(const SetSnapshot& set) {

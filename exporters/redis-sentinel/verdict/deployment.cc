@@ -264,6 +264,7 @@ void Deployment::Refresh() {
     for (auto& address : names_.Expand(server)) nodes.insert(ToText(address));
   for (auto& [name, set] : sets_) {
     nodes.merge(set.members().nodes.Names(set.announced(), answered_));
+    nodes.merge(set.members().hidden.Names());
     for (auto& sentinel : set.members().sentinels.Known(answered_))
       if (sentinels.size() < kMaxSentinels) sentinels.insert(sentinel);
   }
@@ -332,7 +333,7 @@ Durability Deployment::DurabilityOf(const std::string& name) const {
 
 std::string Deployment::MasterOf(const std::string& node) const {
   for (auto& [name, set] : sets_)
-    if (set.members().nodes.all().contains(node)) return name;
+    if (set.members().nodes.all().contains(node) || set.members().hidden.Names().contains(node)) return name;
   return "";
 }
 

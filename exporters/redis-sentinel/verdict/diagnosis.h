@@ -27,7 +27,11 @@ std::vector<Found> DegradationsOf(const SetSnapshot& set);
 // Whether the node's chain of masters never ends.
 bool IsInLoop(const WatchedNodes& nodes, std::string name);
 // The replicas that are attached to the master, and that no Sentinel lists.
-std::vector<std::string> UnlistedReplicas(const WatchedNodes& nodes, const SentinelViews& views);
+std::vector<std::string> UnlistedReplicas(const Info& master, const SentinelViews& views);
+// The same without those that are hidden on purpose and never promoted.
+std::vector<std::string> UnknownReplicas(const SetSnapshot& set);
+// How many replicas the Sentinel counts, does not list, and may promote.
+int HiddenCandidates(const SetSnapshot& set, const MasterView& view);
 // For each setting, whether the responding Sentinels differ in it.
 struct Mismatch {
   std::string_view key;

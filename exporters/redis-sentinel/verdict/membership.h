@@ -7,6 +7,7 @@
 
 #include "exporters/redis-sentinel/options.h"
 #include "exporters/redis-sentinel/verdict/announcement.h"
+#include "exporters/redis-sentinel/verdict/hidden_replicas.h"
 #include "exporters/redis-sentinel/verdict/sentinel_registry.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
 
@@ -68,6 +69,7 @@ struct Membership {
   NodeRegistry nodes = {};
   SentinelRegistry sentinels = {};
   Announcement announcement = {};
+  HiddenReplicas hidden = {};
   bool standalone = false;        // There are no Sentinels.
   ServerNames names = {};         // Only without Sentinels.
   std::string named_master = {};  // The master that the only configured server last named, if the exporter polls it.

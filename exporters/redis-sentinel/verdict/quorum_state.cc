@@ -124,8 +124,14 @@ bool HasFailed(const SetSnapshot& set, const std::string& node, const FailedServ
   return std::ranges::any_of(failed.nodes, [&](auto& other) { return IsSame(set.nodes.all, node, other); });
 }
 
+int HiddenCandidates(const SetSnapshot& set, const MasterView& view) {
+  return static_cast<int>(
+      std::max<std::ptrdiff_t>(0, view.master.replicas - std::ssize(view.replicas) - std::ssize(set.hidden_replicas)));
+}
+
 MasterView CorrectedView(const SetSnapshot& set, const SentinelView& view, const FailedServers& failed) {
   MasterView corrected = view.reported;
+  corrected.master.replicas = static_cast<int>(corrected.replicas.size()) + HiddenCandidates(set, view.reported);
   if (!failed.nodes.empty() || !failed.sentinels.empty()) corrected.quorum.reset();  // It counts the failed servers.
   std::erase_if(corrected.sentinels, [&](auto& peer) { return failed.sentinels.contains(ToText(peer.address)); });
   corrected.master.replicas -= static_cast<int>(std::erase_if(corrected.replicas, [&](auto& replica) {

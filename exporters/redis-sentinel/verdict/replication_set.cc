@@ -98,6 +98,7 @@ void ReplicationSet::ConfigureRoute() {
 }
 
 void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const Now& now) {
+  members_.hidden.Observe(look, announced(), members_.sentinels, e.end);
   WatchedNode* node = members_.nodes.Find(look.node);
   if (node == nullptr) return;
   const bool is_master = look.node == announced();
@@ -318,6 +319,7 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .nodes = NodesAt(now),
       .node_names = members_.nodes.Names(announced(), now.at),
       .stale_entries = size_.StaleEntries(members_, options_.expected_replicas, now.at),
+      .hidden_replicas = members_.hidden.NeverPromoted(),
       .path_blocked = availability_.path_blocked(now.at),
       .canary_failed_for = availability_.CanaryFailedFor(now.at),
       .blocking_clients = clients_.Blocking(members_, now.at),
