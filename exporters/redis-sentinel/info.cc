@@ -299,6 +299,12 @@ RejectedCalls ReadRejectedCalls(std::string_view commandstats) {
     };
     if (std::ranges::count(kHousekeeping, command) > 0) add_to(rejected.housekeeping);
     if (std::ranges::count(kWrites, command) > 0) add_to(rejected.writes);
+    const auto count = [&](std::string_view field) {
+      return std::min(kMaxErrors, ToNumber(Subfield(line.substr(line.find(':') + 1), field)).value_or(0));
+    };
+    if (command == "hello") rejected.failed_greetings = count("failed_calls");
+    if (command == "auth") rejected.failed_logins = count("failed_calls");
+    if (command == "auth") rejected.logins = count("calls");
   }
   return rejected;
 }

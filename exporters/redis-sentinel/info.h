@@ -136,6 +136,7 @@ long long DeniedCommands(const Info& info);
 struct RejectedCalls {
   long long housekeeping = 0;  // Clients do without these: health checks, monitoring, and optional greetings.
   long long writes = 0;        // Of the common commands.
+  long long failed_greetings = 0, failed_logins = 0, logins = 0;  // Calls of HELLO that failed, and those of AUTH.
 };
 RejectedCalls ReadRejectedCalls(std::string_view commandstats);
 long long ReadFlushes(std::string_view commandstats);

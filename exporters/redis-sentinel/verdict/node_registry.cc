@@ -185,7 +185,8 @@ void NodeRegistry::CountRejections(const NodeLook& look, Standing standing, Inst
   constexpr double kLoginsPerReplica = 1.5;
   const auto disconnected = std::ranges::count_if(
       nodes_, [](auto& entry) { return entry.second.info() != nullptr && entry.second.info()->link_up == false; });
-  const long long requests = ErrorCount(info, "WRONGPASS") + DeniedCommands(info) - calls.housekeeping;
+  const long long requests = ErrorCount(info, "WRONGPASS") + DeniedCommands(info) - calls.housekeeping -
+                             node.early_greetings.Count(info, calls);
   node.rejected_clients.Observe(requests, work_.reads() + work_.writes(),
                                 kLoginsPerReplica * static_cast<double>(disconnected), at);
 }

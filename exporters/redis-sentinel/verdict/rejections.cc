@@ -28,6 +28,17 @@ void AcceptedWork::Add(const Info& before, const Info& after, double own_writes)
   writes_ += in_commands(GrowthOf(before.unsaved_changes, after.unsaved_changes)) - own_writes;
 }
 
+long long EarlyGreetings::Count(const Info& info, const RejectedCalls& calls) {
+  // HELLO also fails for a wrong password.
+  const long long wrong_passwords = std::max(0LL, ErrorCount(info, "WRONGPASS") - calls.failed_logins);
+  const long long greetings = std::clamp(calls.failed_greetings - wrong_passwords, 0LL, ErrorCount(info, "NOAUTH"));
+  const long long logins = calls.logins - calls.failed_logins;
+  const long long new_greetings = greetings - std::exchange(greetings_, greetings);
+  const long long new_logins = logins - std::exchange(logins_, logins);
+  harmless_ = std::clamp(harmless_ + std::min(new_greetings, new_logins), 0LL, greetings);
+  return harmless_;
+}
+
 void Rejections::Observe(long long rejected, double accepted, double excused_per_second, Instant at) {
   constexpr Duration kSampleInterval = 4s;
   if (!samples_.empty() && at - samples_.back().at < kSampleInterval) return;

@@ -18,6 +18,16 @@ class AcceptedWork {
   double reads_ = 0, writes_ = 0;
 };
 
+// Some clients send HELLO before AUTH, and ignore its NOAUTH. Others give up then, so a login has to follow.
+class EarlyGreetings {
+ public:
+  // Takes the master's counters, and returns how many of its NOAUTH errors were harmless in this way.
+  long long Count(const Info& info, const RejectedCalls& calls);
+
+ private:
+  long long greetings_ = 0, logins_ = 0, harmless_ = 0;
+};
+
 // Compares one kind of request that a node rejects with the accepted work. It learns no usual rate, so an exporter that
 // starts during a fault judges it as one that has been running.
 class Rejections {

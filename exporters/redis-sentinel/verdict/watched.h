@@ -86,6 +86,7 @@ struct WatchedNode {
   RisingCounter full_copies{std::chrono::minutes(5)};
   Rejections rejected_clients, rejected_writes;
   Rejections denied_writes;  // A part of rejected_clients that no number of successful reads outweighs.
+  EarlyGreetings early_greetings;
   LocalWrites local_writes;
 
   const Rejections& RejectedClients(Instant now) const {

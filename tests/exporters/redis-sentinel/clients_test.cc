@@ -696,6 +696,25 @@ TEST_F(KnownCauses, RejectedHealthChecksAndGreetingsAreNoFault) {
   EXPECT_EQ(Causes(), "");
 }
 
+TEST_F(KnownCauses, HelloBeforeAuthIsNoFaultIfTheLoginFollows) {
+  struct Case {
+    std::string error;
+    int logins;  // For each HELLO that fails.
+    std::string cause;
+  };
+  const std::string rejected = k1 + " many_clients_rejected";
+  for (const Case& c : std::vector<Case>{{"NOAUTH", 1, ""}, {"NOAUTH", 0, rejected}, {"WRONGPASS", 1, rejected}}) {
+    RestartExporter();
+    Run(100, [&] {
+      master().errors_total = {{c.error, 5 * second}};
+      rejected_calls =
+          ReadRejectedCalls("cmdstat_hello:calls=9,rejected_calls=0,failed_calls=" + std::to_string(5 * second) +
+                            "\r\ncmdstat_auth:calls=" + std::to_string(5 * second * c.logins) + ",failed_calls=0");
+    });
+    EXPECT_EQ(Causes(), c.cause) << c.error << ", " << c.logins;
+  }
+}
+
 TEST_F(KnownCauses, AReplicaThatIsNeverPromotedMayBeWritableAndUnsaved) {
   Configure([](auto& options) { options.persistence = "aof"; });
   nodes[k2]->replica_read_only = nodes[k2]->aof_enabled = false;
