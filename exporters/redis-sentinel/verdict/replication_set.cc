@@ -8,6 +8,8 @@
 
 namespace {
 
+constexpr std::size_t kMaxSavedSecondMasters = 4;
+
 bool HasReached(PollOutcome outcome) { return !IsUnanswered(outcome) && outcome != PollOutcome::kLocalError; }
 
 SentinelRegistry::Absence AbsenceIn(const SentinelLook& look) {
@@ -119,7 +121,9 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (look.info)
     node->local_writes.Observe(*look.info, NodesAt(now).Answer(announced()), members_.nodes.canary_writes_per_second(), e.end);
 
+  const bool was_split = split_brain_.proven();
   split_brain_.Observe(members_.nodes.all(), look.node, was_frozen, service());
+  split_brain_revision_ += split_brain_.proven() != was_split;
   if (split_brain_.proven()) availability_.PollFast(e.end);
   if (is_master) history_.ObserveSuccessor(look, e.end, service());
   if (split_brain_.proven()) history_.ResumeLoss(members_, service());
@@ -355,11 +359,14 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
 }
 
 JsonObject ReplicationSet::Save(const Now& now) const {
+  std::vector<std::string> second_masters = split_brain_.proven() ? OtherMasters(NodesAt(now)) : std::vector<std::string>();
+  second_masters.resize(std::min(second_masters.size(), kMaxSavedSecondMasters));
   return {{"change", history_.Save()},
           {"told", members_.announcement.Save()},
           {"servers", size_.Save()},
           {"data", incidents_.Save(now)},
           {"nodes", members_.nodes.Save(now)},
+          {"second_masters", JsonArray(second_masters.begin(), second_masters.end())},
           {"renames_work", members_.nodes.renames_work()},
           {"promotion_failed", failover_.state().promotion_failed},
           {"found_through", JsonArray(found_through_.begin(), found_through_.end())}};
@@ -373,6 +380,11 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
   if (!HasSameSeeds()) return;
   incidents_.Restore(saved["data"], now);
   members_.nodes.Restore(saved["nodes"], now);
+  // Sentinels that were reset or recreated since do not list them.
+  std::size_t second_masters = 0;
+  for (JsonView name : saved["second_masters"].Items())
+    if (const auto address = ParseHostPort(name.String().value_or("")); address.ok() && ++second_masters <= kMaxSavedSecondMasters)
+      members_.nodes.List(*address, "", now.at);
   if (const auto& served = incidents_.served()) members_.nodes.RecallHistory(served->replication_id, now.at);
   if (saved["renames_work"].Bool() == true) members_.nodes.TrustRenames();
   if (saved["promotion_failed"].Bool() == true) failover_.RecallFailedPromotion();
@@ -380,5 +392,5 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
 
 int ReplicationSet::saved_revision() const {
   return history_.revision() + members_.announcement.revision() + incidents_.incidents().revision() + size_.revision() +
-         found_through_revision_ + members_.nodes.revision();
+         found_through_revision_ + split_brain_revision_ + members_.nodes.revision();
 }

@@ -73,4 +73,5 @@ class ReplicationSet {
   Disagreement disagreement_;
   std::set<std::string> found_through_;  // The configured Sentinels or servers when one last reported this master.
   int found_through_revision_ = 0;
+  int split_brain_revision_ = 0;
 };

@@ -31,7 +31,11 @@ struct Split : Replay {
   void Run(const std::string& announced, int seconds) {
     for (int second = 0; second < seconds; ++second) {
       const double at = std::ceil(end);
-      if (!deployment.options().standalone()) Step(AllSentinels(at, announced, announced == k2));
+      for (RedisEvidence poll : AllSentinels(at, announced, announced == k2)) {
+        auto& replicas = std::get<SentinelLook>(poll.seen).views.at(0).replicas;
+        if (!former_is_listed) std::erase_if(replicas, [](auto& replica) { return replica.name == k1; });
+        if (!deployment.options().standalone()) Step(poll);
+      }
       former.offset_bytes = former.offset_bytes.value() + 250;
       former.unsaved_changes = former.unsaved_changes.value() + 5;
       Step(former_runs ? NodeEvidence(at + 0.1, at + 0.2, k1, former) : NodeFailed(at + 0.1, at + 0.2, k1));
@@ -56,6 +60,7 @@ struct Split : Replay {
   Info former = Holding(100, MasterInfo());
   Info successor = Holding(100, ReplicaInfo());
   bool former_runs = true;
+  bool former_is_listed = true;
 };
 
 TEST(SplitBrainRestart, TheFormerMasterRemainsASecondMaster) {
@@ -92,6 +97,25 @@ TEST(SplitBrainRestart, AFormerMasterThatReturnedIsRememberedWhateverItHasSavedS
     split.former.databases = {{0, 5000}};
     split.Restart(State::kKept);
     EXPECT_EQ(split.Value("ha_split_brain"), 1) << options.standalone();
+  }
+}
+
+TEST(SplitBrainRestart, ASecondMasterThatTheSentinelsHaveForgottenIsRememberedThroughSeveralRestarts) {
+  Split split;
+  split.Run(k2, 30);
+  split.former_is_listed = false;
+  split.Run(k2, 10);
+  for (int restart = 0; restart < 2; ++restart) {
+    split.Restart(State::kKept);
+    EXPECT_EQ(split.Value("ha_split_brain"), 1) << restart;
+  }
+}
+
+TEST(SplitBrainRestart, AFailoverWhileTheExporterWasStoppedLeavesTwoMasters) {
+  for (const State state : {State::kKept, State::kReleased, State::kLost}) {
+    Split split;
+    split.Restart(state);
+    EXPECT_EQ(split.Value("ha_split_brain"), 1) << static_cast<int>(state);
   }
 }
 
