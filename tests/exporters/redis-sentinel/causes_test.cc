@@ -1,22 +1,22 @@
+#include <regex>
+
+#include "exporters/redis-sentinel/causes.h"
 #include "tests/support/causes.h"
 
 namespace causes_test {
 
 TEST(RedisCauses, AppearInTheirRunbooks) {
-  EXPECT_GT(ExpectRunbooksToSay("exporters/redis-sentinel/causes.cc", "RedisNoMaster"), 30);
+  EXPECT_GT(ExpectRunbooksToSay("RedisNoMaster",
+                                {&kAofFails, &kNoFailover, &kRouteFails, &kStateUnknown, &kLesserFault, &kIntended}),
+            30);
 }
 
 TEST(RedisCauses, LeaveRiskyStepsToTheRunbooks) {
-  const std::string source =
-      std::regex_replace(SourceText("exporters/redis-sentinel/causes.cc"), std::regex(R"("\s+")"), "");
-  const std::regex entry(R"re(\{\s*"\w+",\s*"[^"]+",\s*"([^"]+)")re");
   const std::regex risky(
       "SENTINEL (FAILOVER|RESET|REMOVE)|NO ONE|(with|[Rr]un) REPLICAOF|CLIENT (KILL|UNPAUSE)|ABORT|protected-mode no|"
       "\\b([Pp]romote|[Rr]estart|[Ss]top|[Dd]elete) (?!no)");
-  int entries = 0;
-  for (std::sregex_iterator found(source.begin(), source.end(), entry), end; found != end; ++found, ++entries)
-    EXPECT_FALSE(std::regex_search(found->str(1), risky)) << found->str(1);
-  EXPECT_GT(entries, 50);
+  for (const ListedCause& cause : ListedCauses()) EXPECT_FALSE(std::regex_search(cause.do_now, risky)) << cause.do_now;
+  EXPECT_GT(ListedCauses().size(), 50u);
 }
 
 }  // namespace causes_test
