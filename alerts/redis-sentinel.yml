@@ -972,9 +972,12 @@ groups:
           summary: >-
             {{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters{{ range printf "group by
             (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'loopback_announced',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelsDisagree',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -1082,9 +1085,12 @@ groups:
           description: >-
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports{{ range printf "group
             by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired|replica_of_unknown_host|replica_unreached',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Fix that before any work on the master.
+            (ha_cause_info{service='redis',scope=%q,cause=~'no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}. Fix that before any work on the master.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverNotPossible.md{{ end }}
           dashboard_url: >-
@@ -1168,9 +1174,12 @@ groups:
           description: >-
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off,
             or no longer monitors this master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'fewer_sentinels|sentinel_missing',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelMissing.md{{ end }}
           dashboard_url: >-
@@ -1329,9 +1338,12 @@ groups:
           description: >-
             They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes.
             CLIENT LIST on this replica shows the clients. Point them at the master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'writes_to_replica',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReadOnlyErrors',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReadOnlyErrors.md{{ end }}
           dashboard_url: >-
@@ -1412,9 +1424,12 @@ groups:
           description: >-
             That is a large share of its work. ACL LOG on the master names the users and their addresses{{ range printf
             "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'application_rejected|application_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'application_rejected|application_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsRefused',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisClientsRefused.md{{ end }}
           dashboard_url: >-
@@ -1602,9 +1617,12 @@ groups:
             and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither
             promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group by
             (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'foreign|stale_entry|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
           dashboard_url: >-
@@ -1829,9 +1847,12 @@ groups:
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none,
             it copied a master that did, or a failover promoted a replica without the data. If a node still has the data, run
             SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'emptied|lost_data',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'emptied',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisDatasetReset',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           dashboard_url: >-
@@ -2941,9 +2962,12 @@ groups:
             At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
             disconnected for longer needs a full resynchronisation, which puts load on the master{{ range printf "group by
             (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'backlog_below_objective',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisBacklogTooSmall',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBacklogTooSmall.md{{ end }}
           dashboard_url: >-
@@ -3056,9 +3080,12 @@ groups:
             The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{ range
             printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'rdb|aof_rewrite_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'rdb',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisRdbFailing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRdbFailing.md{{ end }}
           dashboard_url: >-
@@ -3159,9 +3186,12 @@ groups:
           description: >-
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what
             has grown, or raise maxmemory while the host has memory left{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'memory|evicted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'memory',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisMemoryNearLimit',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisMemoryNearLimit.md{{ end }}
           dashboard_url: >-
@@ -3286,9 +3316,12 @@ groups:
           description: >-
             At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel may then
             declare the master down{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'no_room|refused_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
+            (ha_cause_info{service='redis',scope=%q,cause=~'no_room',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsNearLimit',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisClientsNearLimit.md{{ end }}
           dashboard_url: >-

@@ -41,6 +41,11 @@ def _by_sentinel(series: str) -> str:
         or on (job, instance, sentinel) ({series}))"""
 
 
+def _causes_of(alert_name: str, and_named: str = "") -> str:
+    """Quotes the causes that declare this alert, and those of other alerts whose names match `and_named`."""
+    return causes("redis", "master_name", and_named or "none", and_those_of=alert_name)
+
+
 def _nodes_with(cause: str) -> str:
     """The nodes for which an exporter reports this cause."""
     return f"""label_replace(label_replace(
@@ -241,7 +246,7 @@ RULES: list[Rule] = [
         why="One exporter that sees a contradiction proves it.",
         expr="max by (master_name) (fresh(redis_sentinel_master_addresses)) > 1",
         summary="{{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters"
-        + causes("redis", "master_name", "loopback_announced"),
+        + _causes_of("RedisSentinelsDisagree"),
         description="""
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master
             that their Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each
@@ -277,11 +282,8 @@ RULES: list[Rule] = [
             }}{{ end }}{{ else }}{{ range printf "redis:failover_blocked:fresh{master_name='%s'}"
             $labels.master_name | query }} {{ .Labels.reason }}{{ end }}{{ end }}""",
         description="""
-            If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports""" + causes(
-                "redis", "master_name",
-                "other_password|replica_rejected|repeated_full_copies|not_following|node_silent|no_room|certificate_expired|"
-                "replica_of_unknown_host|replica_unreached")
-        + ". Fix that before any work on the master.",
+            If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports"""
+        + _causes_of("RedisReplicaMissing", "no_room|certificate_expired") + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|RedisBehindLink|SiteLost": "master_name"}),
 
@@ -306,7 +308,7 @@ RULES: list[Rule] = [
         description="""
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is
             down, cut off, or no longer monitors this master"""
-        + causes("redis", "master_name", "fewer_sentinels|sentinel_missing") + ".",
+        + _causes_of("RedisSentinelMissing") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -378,8 +380,8 @@ RULES: list[Rule] = [
         description="""
             ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a
             replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A
-            failover neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no""" + causes(
-                "redis", "master_name", "foreign|stale_entry|listed_twice") + ".",
+            failover neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no"""
+        + _causes_of("RedisReplicaListWrong", "foreign|listed_twice") + ".",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -413,7 +415,7 @@ RULES: list[Rule] = [
         description="""
             At the current write rate, the master's backlog covers less time than the objective requires. A replica that
             is disconnected for longer needs a full resynchronisation, which puts load on the master"""
-        + causes("redis", "master_name", "backlog_below_objective") + ".",
+        + _causes_of("RedisBacklogTooSmall") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -481,7 +483,7 @@ RULES: list[Rule] = [
             The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
             well"""
-        + causes("redis", "master_name", "rdb|aof_rewrite_failed") + ".",
+        + _causes_of("RedisRdbFailing", "rdb") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -527,7 +529,7 @@ RULES: list[Rule] = [
         description="""
             They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes. CLIENT
             LIST on this replica shows the clients. Point them at the master"""
-        + causes("redis", "master_name", "writes_to_replica") + ".",
+        + _causes_of("RedisReadOnlyErrors") + ".",
         dashboard=FAILOVER, of="master_name"),
 
     define(
@@ -563,8 +565,8 @@ RULES: list[Rule] = [
             {{ $labels.master_name }}/{{ $labels.node }}: the master refused clients with {{ $labels.error }} {{ $value |
             humanize }} times in the last three minutes""",
         description="""
-            That is a large share of its work. ACL LOG on the master names the users and their addresses""" + causes(
-                "redis", "master_name", "application_rejected|application_fails") + ".",
+            That is a large share of its work. ACL LOG on the master names the users and their addresses"""
+        + _causes_of("RedisClientsRefused", "application_rejected|application_fails") + ".",
         dashboard=FAILOVER, of="master_name"),
 
     alert(
@@ -590,7 +592,7 @@ RULES: list[Rule] = [
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or
             none, it copied a master that did, or a failover promoted a replica without the data. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it"""
-        + causes("redis", "master_name", "emptied|lost_data") + ".",
+        + _causes_of("RedisDatasetReset", "emptied") + ".",
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
@@ -642,7 +644,7 @@ RULES: list[Rule] = [
         description="""
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
             out what has grown, or raise maxmemory while the host has memory left"""
-        + causes("redis", "master_name", "memory|evicted") + ".",
+        + _causes_of("RedisMemoryNearLimit", "memory") + ".",
         dashboard=HEALTH, of="master_name"),
 
     define(
@@ -673,7 +675,7 @@ RULES: list[Rule] = [
         description="""
             At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel
             may then declare the master down"""
-        + causes("redis", "master_name", "no_room|refused_connections") + ".",
+        + _causes_of("RedisClientsNearLimit", "no_room") + ".",
         dashboard=HEALTH, of="master_name"),
 
     alert(

@@ -61,7 +61,8 @@ tests:
     input_series:
       - {series: 'redis_sentinel_failover_possible{master_name="a"}', values: 0x10}
       - {series: 'redis_sentinel_failover_blocked{master_name="a",reason="no_eligible_replica"}', values: 1x10}
-      - {series: 'ha_cause_info{service="redis",scope="a",who="n2",cause="other_password",is="it is locked"}', values: 1x10}
+      - series: 'ha_cause_level_info{service="redis",scope="a",who="n2",is="it is locked",cause_alert="RedisReplicaMissing"}'
+        values: 1x10
     alert_rule_test:
       - eval_time: 90s
         alertname: RedisFailoverNotPossible
