@@ -3510,6 +3510,7 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",cause_alert!~"RedisNeedsAttention",exported_service=""}
                 and time() - timestamp(ha_cause_level_info) < 90
+                unless ha_cause_level_info{cause_alert="RedisNoSentinelAnswers",exported_service=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) redis:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) redis:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (

@@ -763,7 +763,9 @@ RULES: list[Rule] = [
     fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
-                     never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed"),
+                     never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed",
+                     # That alert stays quiet only while another exporter reaches a Sentinel.
+                     excused='ha_cause_level_info{cause_alert="RedisNoSentinelAnswers"}'),
 
     *exporter_faults("Redis", MARKER),
     *certificate_expiring("redis", MARKER),

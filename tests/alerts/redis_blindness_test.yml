@@ -185,3 +185,14 @@ tests:
       - eval_time: 7m
         expr: 'count by (deployment) (ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"})'
         exp_samples: [{labels: '{deployment="cloud"}', value: 1}, {labels: '{deployment="home"}', value: 1}]
+
+  - name: "RedisNeedsAttention: an exporter that reaches no Sentinel raises nothing beside one that does"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_answering_sentinels{deployment="d",instance="x"}', values: 0x60}
+      - series: 'ha_cause_level_info{service="redis",scope="d",cause_level="danger",cause_alert="RedisNoSentinelAnswers",instance="x"}'
+        values: 1x60
+      - {series: 'redis_sentinel_answering_sentinels{deployment="d",instance="y"}', values: 3x60}
+    alert_rule_test:
+      - {eval_time: 13m, alertname: RedisNeedsAttention}
+      - {eval_time: 13m, alertname: RedisNoSentinelAnswers}
