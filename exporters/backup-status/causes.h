@@ -1,7 +1,8 @@
 #pragma once
 #include "common/verdict/cause.h"
 
-// What can be wrong with a backup or a drill. The advice depends on the details, so page/ gives it.
+// What can be wrong with a backup or a drill. verdict/faults.h finds the causes. The advice depends on the details, so
+// page/ gives it.
 namespace cause {
 
 extern const Cause kRunFailed;

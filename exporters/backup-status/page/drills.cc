@@ -1,6 +1,3 @@
-#include <algorithm>
-#include <tuple>
-
 #include "common/metric_table.h"
 #include "common/verdict/words.h"
 #include "exporters/backup-status/page/page.h"
@@ -26,12 +23,6 @@ const MetricTable<DrillOptions, 1> kOfDrillOptions(
                     [](auto& drill) { return ObjectiveSeconds(drill.rpo); }},
                });
 
-// How old the newest restored data was.
-std::optional<double> Lost(const RunReport& r) {
-  if (!r.newest_data) return std::nullopt;
-  return std::max(0.0, r.target.value_or(r.started) - *r.newest_data);
-}
-
 const MetricTable<RunReport, 1> kOfFinishedDrill(
     {"drill"},
     {
@@ -44,29 +35,11 @@ const MetricTable<RunReport, 1> kOfFinishedDrill(
         {"backup_drill_restore_seconds", Type::kGauge,
          "How long the restore took, from the backup to a database that was checked.", &RunReport::restore_seconds},
         {"backup_drill_lost_seconds", Type::kGauge,
-         "How old the newest restored data was when the drill began, or at the time to which it restored.", Lost},
+         "How old the newest restored data was when the drill began, or at the time to which it restored.",
+         LostSeconds},
         {"backup_drill_rows", Type::kGauge, "Rows that the last drill restored.", &RunReport::rows},
         {"backup_drill_tables", Type::kGauge, "Tables that the last drill restored.", &RunReport::tables},
     });
-
-std::optional<Problem> ObjectiveProblem(const DrillOptions& drill, const RunReport& report) {
-  if (report.started == 0) return std::nullopt;
-  std::optional<Problem> unmeasured;
-  for (const auto& [key, objective, measured] : {std::tuple("rto", ObjectiveSeconds(drill.rto), report.restore_seconds),
-                                                 std::tuple("rpo", ObjectiveSeconds(drill.rpo), Lost(report))}) {
-    if (objective && measured > objective)
-      return Problem{&cause::kDrillObjective,
-                     "The drill " + drill.name + " exceeded its " + key,
-                     "It measured " + InWords(*measured) + ", and the objective is " + InWords(*objective) + ".",
-                     {}};
-    if (objective && !measured)
-      unmeasured = {&cause::kDrillUnmeasured,
-                    "The drill " + drill.name + " did not measure its " + key,
-                    "",
-                    {{"Do now", "Let the drill report that figure, or remove the objective."}}};
-  }
-  return unmeasured;
-}
 
 }  // namespace
 
@@ -74,7 +47,7 @@ void AddMetrics(const std::vector<DrillSnapshot>& drills, const Now& now, Sample
   for (const DrillSnapshot& drill : drills) {
     const std::string& name = drill.options.name;
     kOfDrillOptions.Add(out, {name}, drill.options);
-    if (const auto problem = ProblemOf(drill, now)) ShowCauses("backup", name, {{problem->cause}}, out);
+    if (const auto fault = FaultOf(drill, now)) ShowCauses("backup", name, {{fault->cause}}, out);
     if (!drill.report) continue;
     if (drill.report->last_success > 0) out.Add(kLastWorked, {name}, drill.report->last_success);
     if (drill.report->started != 0) kOfFinishedDrill.Add(out, {name}, *drill.report);
@@ -89,7 +62,7 @@ std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_report
     if (r.finished > 0) text += " after " + InWords(r.finished - r.started);
     if (r.failed() && !r.message.empty()) text += ": " + r.message;
     if (!r.failed() && r.restore_seconds) text += ". The data was restored in " + InWords(*r.restore_seconds);
-    if (auto lost = Lost(r); !r.failed() && lost) text += ", and lacked the last " + InWords(*lost);
+    if (auto lost = LostSeconds(r); !r.failed() && lost) text += ", and lacked the last " + InWords(*lost);
     if (!r.failed() && r.rows && !r.newest_data) text += ". The age of the restored data was not measured";
     if (!r.failed() && r.successes_in_row > 1)
       text += ". " + std::to_string(r.successes_in_row) + " in a row have succeeded";
@@ -98,25 +71,25 @@ std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_report
   return NewestFirst(std::move(events));
 }
 
-std::optional<Problem> ProblemOf(const DrillSnapshot& drill, const Now& now) {
+Problem ProblemOf(const DrillSnapshot& drill, const DrillFault& fault, const Now& now) {
   const std::string name = "drill " + drill.options.name;
   const RunReport report = drill.report.value_or(RunReport());
-  if (report.failed())
-    return Problem{&cause::kDrillFailed,
-                   "The " + name + " failed",
-                   "It ended " + AgoText(report.ended(), now) + ".",
-                   {{"Why", report.message.empty() ? "Unknown. See the log of the drill." : report.message}}};
+  if (fault.cause == &cause::kDrillFailed)
+    return {"The " + name + " failed",
+            "It ended " + AgoText(report.ended(), now) + ".",
+            {{"Why", report.message.empty() ? "Unknown. See the log of the drill." : report.message}}};
+  if (fault.cause == &cause::kDrillObjective)
+    return {"The " + name + " exceeded its " + std::string(fault.objective),
+            "It measured " + InWords(fault.measured_seconds) + ", and the objective is " +
+                InWords(fault.objective_seconds) + "."};
+  if (fault.cause == &cause::kDrillUnmeasured)
+    return {"The " + name + " did not measure its " + std::string(fault.objective),
+            "",
+            {{"Do now", "Let the drill report that figure, or remove the objective."}}};
   if (!drill.is_readable)
-    return Problem{&cause::kDrillOverdue,
-                   "The result of the " + name + " is unknown",
-                   "The exporter has no current reading of its report.",
-                   {}};
-  if (report.last_success == 0)
-    return Problem{&cause::kDrillOverdue, "The " + name + " has not succeeded yet", "", {{"Do now", "Run the drill."}}};
-  if (now.unix_seconds - report.last_success <= Seconds(drill.options.max_age))
-    return ObjectiveProblem(drill.options, report);
-  return Problem{&cause::kDrillOverdue,
-                 "The " + name + " is overdue",
-                 "It last succeeded " + AgoText(report.last_success, now) + ".",
-                 {{"Do now", "Run the drill."}}};
+    return {"The result of the " + name + " is unknown", "The exporter has no current reading of its report."};
+  if (report.last_success == 0) return {"The " + name + " has not succeeded yet", "", {{"Do now", "Run the drill."}}};
+  return {"The " + name + " is overdue",
+          "It last succeeded " + AgoText(report.last_success, now) + ".",
+          {{"Do now", "Run the drill."}}};
 }

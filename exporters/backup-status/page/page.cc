@@ -33,8 +33,8 @@ void CaveatLog::Update(const BackupSnapshot& backup) {
 void AddMetrics(const BackupSnapshot& backup, const Now& now, Samples& out) {
   AddBackupMetrics(backup, out);
   AddSourceMetrics(backup, out);
-  for (const Problem& problem : ProblemsOf(backup, now))
-    ShowCauses("backup", backup.options.name, {{problem.cause}}, out);
+  for (const BackupFault& fault : FaultsOf(backup, now))
+    ShowCauses("backup", backup.options.name, {{fault.cause}}, out);
   ShowForecasts(ForecastsOf(backup, now), out);
 }
 

@@ -8,8 +8,8 @@
 #include "common/metric.h"
 #include "common/verdict/board.h"
 #include "common/verdict/report.h"
-#include "exporters/backup-status/causes.h"
 #include "exporters/backup-status/verdict/drills.h"
+#include "exporters/backup-status/verdict/faults.h"
 #include "exporters/backup-status/verdict/snapshot.h"
 #include "exporters/backup-status/verdict/verdict.h"
 
@@ -31,9 +31,6 @@ void AddBackupMetrics(const BackupSnapshot& backup, Samples& out);
 // Places, copies, pgBackRest and the WAL archive.
 void AddSourceMetrics(const BackupSnapshot& backup, Samples& out);
 
-inline constexpr std::string_view kRunReportName = "the run report";
-inline constexpr std::string_view kWalServerName = "the WAL server";
-
 // Something that the exporter does not check, and that raises no alert.
 struct Caveat {
   std::string heading;
@@ -44,20 +41,14 @@ std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
 // States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
 std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
 
-// A cause, with its details and advice for the status page.
+// The details of a fault and the advice on it, for the status page.
 struct Problem {
-  const Cause* cause;
   std::string title;
-  std::string lead;
-  decltype(ReportCard::rows) rows;
-  bool hides_backups = false;  // Because of it, the exporter cannot tell whether they would restore.
+  std::string lead = {};
+  decltype(ReportCard::rows) rows = {};
 
-  ReportCard Card(bool has_no_backup = false) const;
+  ReportCard Card(const Cause& cause, Tri is_protected = true) const;
 };
-// The most urgent comes first.
-std::vector<Problem> ProblemsOf(const BackupSnapshot& backup, const Now& now);
-// Whether a restore would lack data that should be safe by now.
-bool IsUnprotected(const BackupSnapshot& backup, const Problem& worst, const Now& now);
 
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
@@ -71,8 +62,7 @@ ReportStrip LastDayOf(const BackupHistory& history, const Now& now);
 
 // One event for the last report of each drill.
 std::vector<Story> EventsOf(const std::map<std::string, RunReport>& drill_reports);
-// Returns nothing if the drill has succeeded recently enough, and within its objectives.
-std::optional<Problem> ProblemOf(const DrillSnapshot& drill, const Now& now);
+Problem ProblemOf(const DrillSnapshot& drill, const DrillFault& fault, const Now& now);
 
 // The status page for all backups and drills, with the most urgent problem first. Their boards provide the metrics and
 // the log.

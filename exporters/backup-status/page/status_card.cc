@@ -6,11 +6,6 @@
 
 namespace {
 
-// These repeat the defaults of BackupWalOld and BackupUnchecked.
-constexpr double kWalWaitSeconds = 900;
-constexpr std::uint64_t kWalWaitingSegments = 2;
-constexpr double kUncheckedSeconds = 86'400;
-
 // The backups do not show whether a database was upgraded or has shrunk on purpose, or has come back empty.
 constexpr char kCheckDataFirst[] =
     "Check that the database has its data. If it does not, stop the backup job, because new backups would expire the "
@@ -59,84 +54,66 @@ std::string WhyNoBackup(const BackupSnapshot& backup) {
   return place.name + " is empty" + (s3 && !s3->prefix.empty() ? " below " + s3->prefix : "") + ".";
 }
 
-bool IsPastDeadline(const BackupSnapshot& backup, const Now& now) {
-  return backup.punctuality && now.unix_seconds > backup.punctuality->deadline;
+Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+  const std::string& name = backup.options.name;
+  if (backup.has_earlier_cluster)
+    return {"The present cluster of " + name + " has no backup",
+            "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
+            {{"Do now", kCheckDataFirst}, {"If it does", "Make a full backup."}}};
+  if (const auto& wal = backup.lacked_wal)
+    return {"No backup of " + name + " has the WAL that it needs",
+            wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
+            {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
+             {"Do now", "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
+  if (const std::optional<double> last = backup.last_success_at ? backup.last_success_at : backup.last_file_at)
+    return {"No backup of " + name + " is left",
+            "Backups existed, but they have disappeared, or so has the WAL that they need.",
+            {{"Last backup", AgoAt(*last, now)},
+             {"Do now",
+              "Check that the backup disk is mounted, and find what deleted the files. Then make a new backup."}}};
+  Problem problem{"There is no backup of " + name};
+  const absl::Status& source =
+      (backup.places.empty() ? backup.pgbackrest_health : backup.places.at(0).health).value().status;
+  if (!source.ok())
+    problem.rows.emplace_back("Why", source.message());
+  else if (!backup.places.empty())
+    problem.rows.emplace_back("Why", WhyNoBackup(backup));
+  problem.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
+  return problem;
 }
 
-std::optional<Problem> RunProblem(const BackupSnapshot& backup, const Now& now) {
-  const std::string& name = backup.options.name;
-  const bool failed = backup.last_run && backup.last_run->failed();
-  const bool none_left = backup.recovery.has_valid_backup.IsNo();
-  const std::optional<double> last = backup.last_success_at ? backup.last_success_at : backup.last_file_at;
-  if (none_left && backup.has_earlier_cluster && !failed)
-    return Problem{&cause::kNoValidBackup,
-                   "The present cluster of " + name + " has no backup",
-                   "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
-                   {{"Do now", kCheckDataFirst}, {"If it does", "Make a full backup."}}};
-  if (const auto& wal = backup.lacked_wal; wal && none_left && !failed)
-    return Problem{
-        &cause::kNoValidBackup,
-        "No backup of " + name + " has the WAL that it needs",
-        wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
-        {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
-         {"Do now", "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
-  if (none_left && last && !failed)
-    return Problem{
-        &cause::kNoValidBackup,
-        "No backup of " + name + " is left",
-        "Backups existed, but they have disappeared, or so has the WAL that they need.",
-        {{"Last backup", AgoAt(*last, now)},
-         {"Do now",
-          "Check that the backup disk is mounted, and find what deleted the files. Then make a new backup."}}};
+Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+  const LastRun& run = backup.last_run.value();
+  const std::string reason = FailureReasonOf(backup);
+  Problem problem{"The backup of " + backup.options.name + " failed",
+                  "The last run ended " + AgoAt(run.end, now) + ".",
+                  {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
+  AddLastGood(backup, now, problem);
+  if (const auto& due = backup.punctuality)
+    problem.rows.emplace_back(IsPastDeadline(backup, now) ? "Overdue since" : "Needed by",
+                              ClockText(due->deadline, now));
+  const bool has_shrunk = run.outcome == LastRun::kMissingDatabase || run.file.state == FileState::kTooSmall;
+  if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
+  problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
+  if (run.outcome == LastRun::kMissingDatabase)
+    problem.rows.emplace_back("If it is gone for good", "Add " + AsConfiguredPattern(run.file.file.name) +
+                                                            " to files.retired, and reload the exporter.");
+  return problem;
+}
 
-  const auto& due = backup.punctuality;
-  const bool overdue = IsPastDeadline(backup, now);
-  if (failed) {
-    const std::string reason = FailureReasonOf(backup);
-    Problem problem{&cause::kRunFailed,
-                    "The backup of " + name + " failed",
-                    "The last run ended " + AgoAt(backup.last_run->end, now) + ".",
-                    {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
-    AddLastGood(backup, now, problem);
-    if (due) problem.rows.emplace_back(overdue ? "Overdue since" : "Needed by", ClockText(due->deadline, now));
-    const bool has_shrunk =
-        backup.last_run->outcome == LastRun::kMissingDatabase || backup.last_run->file.state == FileState::kTooSmall;
-    if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
-    problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
-    if (backup.last_run->outcome == LastRun::kMissingDatabase)
-      problem.rows.emplace_back("If it is gone for good", "Add " +
-                                                              AsConfiguredPattern(backup.last_run->file.file.name) +
-                                                              " to files.retired, and reload the exporter.");
-    return problem;
-  }
-  if (none_left && !overdue) {
-    Problem problem{&cause::kNoValidBackup, "There is no backup of " + name, "", {}};
-    const absl::Status& source =
-        (backup.places.empty() ? backup.pgbackrest_health : backup.places.at(0).health).value().status;
-    if (!source.ok())
-      problem.rows.emplace_back("Why", source.message());
-    else if (!backup.places.empty())
-      problem.rows.emplace_back("Why", WhyNoBackup(backup));
-    problem.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
-    return problem;
-  }
-  if (!overdue) return std::nullopt;
+Problem OverdueProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+  const std::string& name = backup.options.name;
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld && old->is_of_standby)
-    return Problem{&cause::kRunOverdue,
-                   "The data in the backup of " + name + " is old",
-                   StandbyLead(*old, now),
-                   {{"Do now", "Check why that standby has stopped replaying. Until then, back up the primary."}}};
+    return {"The data in the backup of " + name + " is old",
+            StandbyLead(*old, now),
+            {{"Do now", "Check why that standby has stopped replaying. Until then, back up the primary."}}};
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld)
-    return Problem{
-        &cause::kRunOverdue,
-        "The data in the backup of " + name + " is old",
-        old->file + " is new, but the data in it is from " + AgoAt(old->data_at, now) + ".",
-        {{"Do now", "Check why the snapshot or dump that is copied is no longer renewed."},
-         {"If nothing has changed since", "Save a new snapshot before each copy, or raise files.max_data_age."}}};
-  Problem problem{last ? &cause::kRunOverdue : &cause::kFirstRunOverdue,
-                  "The backup of " + name + " is overdue",
-                  "It should have been complete " + AgoAt(due->deadline, now) + ".",
-                  {}};
+    return {"The data in the backup of " + name + " is old",
+            old->file + " is new, but the data in it is from " + AgoAt(old->data_at, now) + ".",
+            {{"Do now", "Check why the snapshot or dump that is copied is no longer renewed."},
+             {"If nothing has changed since", "Save a new snapshot before each copy, or raise files.max_data_age."}}};
+  Problem problem{"The backup of " + name + " is overdue",
+                  "It should have been complete " + AgoAt(backup.punctuality.value().deadline, now) + "."};
   AddLastGood(backup, now, problem);
   problem.rows.emplace_back("Do now", "Check whether it is still running. If not, start it.");
   return problem;
@@ -147,102 +124,74 @@ std::string StrayTimelineAdvice(const std::string& timeline) {
          ". Find that server, as the runbook describes. Meanwhile, recover with recovery_target_timeline = 'current'.";
 }
 
-std::optional<Problem> WalProblem(const BackupSnapshot& backup, const Now& now) {
-  if (!backup.wal) return std::nullopt;
+Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
   const std::string& name = backup.options.name;
-  const WalChain& chain = *backup.wal;
+  const WalChain& chain = backup.wal.value();
   if (const auto& base = chain.stranded; base && !base->is_foreign && base->timeline < chain.timeline) {
     const std::string highest = "timeline " + std::to_string(chain.timeline);
-    return Problem{&cause::kWalGap,
-                   "The newest backup of " + name + " does not lead to the newest timeline",
-                   "It is on timeline " + std::to_string(base->timeline) + ", and " + highest +
-                       " branched off before it. A recovery follows the highest timeline by default, and then fails.",
-                   {{"If the primary is on " + highest, "Make a new base backup."},
-                    {"If it is not", StrayTimelineAdvice(highest)}}};
+    return {"The newest backup of " + name + " does not lead to the newest timeline",
+            "It is on timeline " + std::to_string(base->timeline) + ", and " + highest +
+                " branched off before it. A recovery follows the highest timeline by default, and then fails.",
+            {{"If the primary is on " + highest, "Make a new base backup."},
+             {"If it is not", StrayTimelineAdvice(highest)}}};
   }
   if (chain.stranded && chain.stranded->is_foreign)
-    return Problem{&cause::kWalGap,
-                   name + " cannot be recovered to a point in time",
-                   "The WAL archive and the base backups are of clusters with different system identifiers.",
-                   {{"Do now", kCheckDataFirst},
-                    {"If it does", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
+    return {name + " cannot be recovered to a point in time",
+            "The WAL archive and the base backups are of clusters with different system identifiers.",
+            {{"Do now", kCheckDataFirst},
+             {"If it does", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
   if (chain.dead_end) {
     const std::string highest = "timeline " + std::to_string(*chain.dead_end);
-    return Problem{&cause::kWalGap,
-                   "A recovery of " + name + " would not reach the newest WAL",
-                   "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
-                   {{"If the primary is on " + highest,
-                     "Another server may still accept writes: see PostgresSplitBrain. Then make a new base backup."},
-                    {"If it is not", StrayTimelineAdvice(highest)}}};
+    return {"A recovery of " + name + " would not reach the newest WAL",
+            "It follows " + highest + " by default, but a server has gone on archiving on an earlier timeline.",
+            {{"If the primary is on " + highest,
+              "Another server may still accept writes: see PostgresSplitBrain. Then make a new base backup."},
+             {"If it is not", StrayTimelineAdvice(highest)}}};
   }
-  if (chain.missing > 0) {
-    const auto& limit = backup.wal_recovery_point;
-    Problem problem{
-        &cause::kWalGap,
-        name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
-        std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
-            " missing from the WAL archive.",
-        {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}}};
-    if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
-    if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
-      problem.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
-    return problem;
-  }
-  if (chain.caught_up == true) return std::nullopt;
-  const double age = now.unix_seconds - chain.newest;
-  const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
-  if (age <= Seconds(backup.options.wal.value().max_age) && !segments_wait) return std::nullopt;
-  return Problem{&cause::kWalOld,
-                 "WAL archiving of " + name + " has stopped",
-                 "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
-                 {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."},
-                  {"If it is only idle", "Set wal.server, and an archive_timeout below wal.max_age."}}};
+  const auto& limit = backup.wal_recovery_point;
+  Problem problem{name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
+                  std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
+                      " missing from the WAL archive.",
+                  {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}}};
+  if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
+  if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
+    problem.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
+  return problem;
 }
 
-std::optional<Problem> SourceProblem(const BackupSnapshot& backup, const Now& now) {
-  std::vector<std::pair<std::string, const std::optional<SourceHealth>*>> sources;
-  for (std::size_t i = 0; i < backup.places.size(); ++i)
-    sources.emplace_back("backup location " + backup.options.places.at(i).name, &backup.places.at(i).health);
-  if (backup.options.pgbackrest) sources.emplace_back("pgBackRest", &backup.pgbackrest_health);
-  sources.emplace_back(kRunReportName, &backup.report_health);
-  sources.emplace_back("the WAL archive", &backup.wal_health);
-  sources.emplace_back(kWalServerName, &backup.wal_server_health);
-  for (auto& [source, field] : sources) {
-    const std::optional<SourceHealth>& health = *field;
-    if (!health || health->status.ok()) continue;
-    // CopiesProblem() reports an empty repository beside others.
-    if (field == &backup.pgbackrest_health && absl::IsNotFound(health->status) && !backup.repositories.empty())
-      continue;
-    const std::string why = health->hung_since ? "No poll has returned since " + ClockText(*health->hung_since, now) +
-                                                     ". A network mount may be hanging."
-                                               : std::string(health->status.message());
-    Problem problem{
-        &cause::kSourceUnreadable,
-        (absl::IsNotFound(health->status) ? "The exporter finds nothing in " : "The exporter cannot read ") + source +
-            " of " + backup.options.name,
-        "",
-        {{"Why", why}}};
-    problem.hides_backups = field == sources.at(0).second;
-    if (field == &backup.wal_health && absl::IsNotFound(health->status)) {
-      problem.lead = "No recovery can go beyond a base backup.";
-      problem.rows.emplace_back("Do now",
-                                "Check archive_mode and pg_stat_archiver on the primary, and that "
-                                "archive_command writes to the place that `wal` names.");
-    }
-    AddLastGood(backup, now, problem);
-    return problem;
-  }
-  return std::nullopt;
+Problem OldWalProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
+  return {"WAL archiving of " + backup.options.name + " has stopped",
+          "The newest segment was archived " + AgoAt(backup.wal.value().newest, now) + ".",
+          {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."},
+           {"If it is only idle", "Set wal.server, and an archive_timeout below wal.max_age."}}};
 }
 
-std::optional<Problem> UnreadableProblem(const BackupSnapshot& backup, const Now&) {
-  if (!backup.last_run || backup.last_run->file.state != FileState::kUnreadable) return std::nullopt;
-  const FileRecord& file = backup.last_run->file;
-  Problem problem{&cause::kBackupUnreadable,
-                  "It is unknown whether " + backup.options.name + " could be restored",
+Problem SourceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now& now) {
+  const SourceHealth& health = fault.health;
+  const bool is_empty = absl::IsNotFound(health.status);
+  const std::string source = (fault.is_of_place ? "backup location " : "") + fault.source;
+  const std::string why = health.hung_since ? "No poll has returned since " + ClockText(*health.hung_since, now) +
+                                                  ". A network mount may be hanging."
+                                            : std::string(health.status.message());
+  Problem problem{(is_empty ? "The exporter finds nothing in " : "The exporter cannot read ") + source + " of " +
+                      backup.options.name,
+                  "",
+                  {{"Why", why}}};
+  if (source == kWalArchiveName && is_empty) {
+    problem.lead = "No recovery can go beyond a base backup.";
+    problem.rows.emplace_back("Do now",
+                              "Check archive_mode and pg_stat_archiver on the primary, and that "
+                              "archive_command writes to the place that `wal` names.");
+  }
+  AddLastGood(backup, now, problem);
+  return problem;
+}
+
+Problem UnreadableProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  const FileRecord& file = backup.last_run.value().file;
+  Problem problem{"It is unknown whether " + backup.options.name + " could be restored",
                   "The exporter could not verify " + file.file.name + ", and will try again.",
                   {{"Why", NoteOf(file)}}};
-  problem.hides_backups = true;
   if (file.kind == FindingKind::kNeedsArchive) {
     problem.lead = "No server starts from " + file.file.name + " without the WAL that was written during the backup.";
     problem.rows.emplace_back("Do now", "Configure the archive as `wal`, or run pg_basebackup with -X stream.");
@@ -254,66 +203,88 @@ std::optional<Problem> UnreadableProblem(const BackupSnapshot& backup, const Now
   return problem;
 }
 
-std::optional<Problem> CopiesProblem(const BackupSnapshot& backup, const Now&) {
-  const BackupOptions& options = backup.options;
-  for (std::size_t i = 0; i < backup.places.size(); ++i) {
-    const auto& copies = backup.places.at(i).copies;
-    if (!copies || copies->late + copies->different == 0) continue;
-    return Problem{&cause::kCopiesLate,
-                   "The copies of " + options.name + " in " + options.places.at(i).name + " are incomplete",
-                   "",
-                   {{"Late", std::to_string(copies->late)},
-                    {"Different", std::to_string(copies->different)},
-                    {"Do now", "Check the job that copies the backups."}}};
-  }
-  for (auto& [repository, copies] : backup.repositories)
-    if (copies.late + copies.different > 0)
-      return Problem{&cause::kCopiesLate,
-                     repository + " has no current backup of " + options.name,
-                     copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
-                                     : "Its newest backup would not restore the present cluster.",
-                     {{"Do now", "Check the job that backs up to that repository."}}};
-  return std::nullopt;
+Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+  if (fault.is_of_place)
+    return {"The copies of " + backup.options.name + " in " + fault.source + " are incomplete",
+            "",
+            {{"Late", std::to_string(fault.copies.late)},
+             {"Different", std::to_string(fault.copies.different)},
+             {"Do now", "Check the job that copies the backups."}}};
+  return {fault.source + " has no current backup of " + backup.options.name,
+          fault.copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
+                                : "Its newest backup would not restore the present cluster.",
+          {{"Do now", "Check the job that backs up to that repository."}}};
 }
 
-std::optional<Problem> RetentionProblem(const BackupSnapshot& backup, const Now&) {
+Problem RetentionProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
   const BackupOptions& options = backup.options;
-  if (!backup.retained_seconds || *backup.retained_seconds >= Seconds(options.retention)) return std::nullopt;
-  return Problem{&cause::kShortRetention,
-                 "The backups of " + options.name + " reach back only " + RoundedInWords(*backup.retained_seconds),
-                 "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
-                 {{"Do now", "Check whether a clean-up job deletes them too early."}}};
+  return {"The backups of " + options.name + " reach back only " + RoundedInWords(backup.retained_seconds.value()),
+          "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
+          {{"Do now", "Check whether a clean-up job deletes them too early."}}};
 }
 
-std::optional<Problem> SpaceProblem(const BackupSnapshot& backup, const Now&) {
-  for (std::size_t i = 0; i < backup.places.size(); ++i) {
-    const auto& listing = backup.places.at(i).listing;
-    if (!listing || !listing->space || listing->space->free_bytes >= backup.next_run_bytes.value_or(0)) continue;
-    return Problem{
-        &cause::kNoSpace,
-        "The next backup of " + backup.options.name + " will not fit into " + backup.options.places.at(i).name,
-        "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " +
-            BytesInWords(listing->space->free_bytes) + " are free.",
-        {{"Do now", "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
-  }
-  return std::nullopt;
+Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+  return {"The next backup of " + backup.options.name + " will not fit into " + fault.source,
+          "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " + BytesInWords(fault.free_bytes) +
+              " are free.",
+          {{"Do now", "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
 }
 
-std::optional<Problem> UncheckedProblem(const BackupSnapshot& backup, const Now& now) {
-  const BackupOptions& options = backup.options;
-  if (backup.unchecked_since && now.unix_seconds - *backup.unchecked_since > kUncheckedSeconds)
-    return Problem{&cause::kBackupUnchecked,
-                   "No backup of " + options.name + " has been verified for a day",
-                   "The newest file is still being written, or is waiting to be read.",
-                   {}};
-  const bool has_no_report = backup.report_health && backup.report_health->status.ok() && !backup.running.has_value();
-  if (!options.HasOnlyReports() || options.wal || options.schedule.given() || backup.last_run || !has_no_report)
-    return std::nullopt;
-  return Problem{.cause = &cause::kNothingToCheck,
-                 .title = "No run of " + options.name + " has reported yet",
-                 .lead = "",
-                 .rows = {{"Do now", "Run the backup through sentinel-backup-run, and configure its schedule."}},
-                 .hides_backups = true};
+Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  return {"No backup of " + backup.options.name + " has been verified for a day",
+          "The newest file is still being written, or is waiting to be read."};
+}
+
+Problem NothingToCheckProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  return {"No run of " + backup.options.name + " has reported yet",
+          "",
+          {{"Do now", "Run the backup through sentinel-backup-run, and configure its schedule."}}};
+}
+
+Problem OlderBackupProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  return {"An older backup of " + backup.options.name + " would not restore",
+          "",
+          {{"Do now",
+            "Find what damaged it, and make a full backup. Do not expire it before that, because the "
+            "backups that build on it would be removed too."}}};
+}
+
+struct CauseText {
+  const Cause* cause;
+  Problem (*describe)(const BackupSnapshot&, const BackupFault&, const Now&);
+};
+constexpr CauseText kCauseTexts[] = {
+    {&cause::kRunFailed, FailedRunProblem},
+    {&cause::kNoValidBackup, NoBackupProblem},
+    {&cause::kRunOverdue, OverdueProblem},
+    {&cause::kFirstRunOverdue, OverdueProblem},
+    {&cause::kWalGap, WalGapProblem},
+    {&cause::kWalOld, OldWalProblem},
+    {&cause::kSourceUnreadable, SourceProblem},
+    {&cause::kBackupUnreadable, UnreadableProblem},
+    {&cause::kBackupUnchecked, UncheckedProblem},
+    {&cause::kNothingToCheck, NothingToCheckProblem},
+    {&cause::kCopiesLate, CopiesProblem},
+    {&cause::kShortRetention, RetentionProblem},
+    {&cause::kNoSpace, SpaceProblem},
+    {&cause::kOlderBackupBroken, OlderBackupProblem},
+};
+
+Problem ProblemOf(const BackupSnapshot& backup, const BackupFault& fault, const Now& now) {
+  const auto* text = std::ranges::find(kCauseTexts, fault.cause, &CauseText::cause);
+  if (text == std::end(kCauseTexts)) return {backup.options.name + ": " + std::string(fault.cause->is)};
+  return text->describe(backup, fault, now);
+}
+
+ReportCard CardOfFaults(const BackupSnapshot& backup, const std::vector<BackupFault>& faults, const Now& now) {
+  const BackupFault& worst = faults.at(0);
+  const Tri is_protected = backup.recovery.has_valid_backup.IsNo() ? Tri(false)
+                           : worst.hides_backups                   ? Tri()
+                                                                   : Tri(true);
+  ReportCard card = ProblemOf(backup, worst, now).Card(*worst.cause, is_protected);
+  for (std::size_t i = 1; i < faults.size(); ++i)
+    card.rows.emplace_back("Also", ProblemOf(backup, faults.at(i), now).title + ".");
+  return card;
 }
 
 ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
@@ -381,38 +352,13 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
   }
 }
 
-std::vector<Problem> ProblemsOf(const BackupSnapshot& backup, const Now& now) {
-  std::vector<Problem> problems;
-  for (auto find : {RunProblem, WalProblem, SourceProblem, UnreadableProblem, UncheckedProblem, CopiesProblem,
-                    RetentionProblem, SpaceProblem})
-    if (auto problem = find(backup, now)) problems.push_back(*std::move(problem));
-  // Any other problem may be due to the same damage. A caveat names the backups.
-  auto is_broken = [](const PgbackrestBackup& set) { return IsBroken(set.data.state); };
-  if (problems.empty() && backup.pgbackrest && std::ranges::any_of(backup.pgbackrest->backups, is_broken))
-    problems.push_back({&cause::kOlderBackupBroken,
-                        "An older backup of " + backup.options.name + " would not restore",
-                        "",
-                        {{"Do now",
-                          "Find what damaged it, and make a full backup. Do not expire it before that, because the "
-                          "backups that build on it would be removed too."}}});
-  return problems;
-}
-
-ReportCard Problem::Card(bool has_no_backup) const {
-  const Tri is_protected = has_no_backup ? Tri(false) : hides_backups ? Tri() : Tri(true);
-  return {GradeOf(is_protected, cause->level), title, lead, rows, std::string(cause->runbook)};
-}
-
-bool IsUnprotected(const BackupSnapshot& backup, const Problem& worst, const Now& now) {
-  if (worst.cause != &cause::kRunFailed) return worst.cause->level == FaultLevel::kDanger;
-  return backup.recovery.has_valid_backup.IsNo() || !backup.last_success_at || IsPastDeadline(backup, now);
+ReportCard Problem::Card(const Cause& cause, Tri is_protected) const {
+  return {GradeOf(is_protected, cause.level), title, lead, rows, std::string(cause.runbook)};
 }
 
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now) {
-  const std::vector<Problem> problems = ProblemsOf(backup, now);
-  ReportCard card =
-      problems.empty() ? CardWithoutAlert(backup, now) : problems.at(0).Card(backup.recovery.has_valid_backup.IsNo());
-  for (std::size_t i = 1; i < problems.size(); ++i) card.rows.emplace_back("Also", problems.at(i).title + ".");
+  const std::vector<BackupFault> faults = FaultsOf(backup, now);
+  ReportCard card = faults.empty() ? CardWithoutAlert(backup, now) : CardOfFaults(backup, faults, now);
   for (const Caveat& caveat : CaveatsOf(backup)) card.rows.emplace_back(caveat.heading, caveat.text);
   return card;
 }

@@ -79,13 +79,14 @@ ReportCard WithDrills(ReportCard card, std::vector<DrillSnapshot> drills, const 
   std::stable_partition(drills.begin(), drills.end(),
                         [](auto& drill) { return drill.report && drill.report->failed(); });
   for (const DrillSnapshot& drill : drills) {
-    std::optional<Problem> problem = ProblemOf(drill, now);
-    if (!problem) continue;
+    const std::optional<DrillFault> fault = FaultOf(drill, now);
+    if (!fault) continue;
+    Problem problem = ProblemOf(drill, *fault, now);
     if (card.grade == Grade::kGood) {
-      problem->rows.insert(problem->rows.end(), card.rows.begin(), card.rows.end());
-      card = problem->Card();
+      problem.rows.insert(problem.rows.end(), card.rows.begin(), card.rows.end());
+      card = problem.Card(*fault->cause);
     } else {
-      card.rows.emplace_back("Drill", problem->title + ".");
+      card.rows.emplace_back("Drill", problem.title + ".");
     }
   }
   return card;
@@ -192,10 +193,10 @@ Report BackupsPage::Describe(const Now& now) {
   for (auto& board : boards_) {
     const auto [snapshot, history] =
         board->With([&](const Backup& backup) { return std::pair(backup.Snapshot(now), backup.History()); });
-    const std::vector<Problem> problems = ProblemsOf(snapshot, now);
-    const bool is_in_danger = !problems.empty() && problems.at(0).cause->level == FaultLevel::kDanger;
+    const std::vector<BackupFault> faults = FaultsOf(snapshot, now);
+    const bool is_in_danger = !faults.empty() && faults.at(0).cause->level == FaultLevel::kDanger;
     backups.push_back({snapshot, StatusCardOf(snapshot, now), is_in_danger});
-    report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, problems.at(0), now);
+    report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, *faults.at(0).cause, now);
     if (const std::string notice = DownloadNoticeOf(snapshot, now); !notice.empty())
       report.unmet_objectives.push_back(notice);
     const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;

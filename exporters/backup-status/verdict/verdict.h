@@ -21,6 +21,8 @@
 //   runs.cc       judges the last run and the schedule (schedule.h)
 //   recovery.cc   computes what could be restored, also with the WAL archive (wal_chain.h)
 //   locations.cc  computes what remains after the loss of a location, machine or site
+//
+// faults.h then finds the causes in the snapshot.
 class Backup {
  public:
   using Evidence = BackupEvidence;

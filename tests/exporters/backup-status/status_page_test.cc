@@ -183,8 +183,8 @@ TEST(BackupCauses, ADrillIsJudgedByItsObjectives) {
   auto cause_with = [&](std::optional<double> seconds) {
     const RunReport report{
         .started = kMidnight, .finished = kMidnight, .last_success = kMidnight, .restore_seconds = seconds};
-    const auto problem = ProblemOf({options, true, report}, HourNow(1));
-    return problem ? problem->cause : nullptr;
+    const auto fault = FaultOf(DrillSnapshot{options, true, report}, HourNow(1));
+    return fault ? fault->cause : nullptr;
   };
   EXPECT_EQ(cause_with(60), nullptr);
   EXPECT_EQ(cause_with(61), &cause::kDrillObjective);

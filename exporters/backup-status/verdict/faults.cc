@@ -1,0 +1,154 @@
+#include "exporters/backup-status/verdict/faults.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace {
+
+// These repeat the defaults of BackupWalOld and BackupUnchecked.
+constexpr double kWalWaitSeconds = 900;
+constexpr std::uint64_t kWalWaitingSegments = 2;
+constexpr double kUncheckedSeconds = 86'400;
+
+std::optional<BackupFault> RunFault(const BackupSnapshot& backup, const Now& now) {
+  if (backup.last_run && backup.last_run->failed()) return BackupFault{&cause::kRunFailed};
+  const bool has_had_backup = backup.last_success_at || backup.last_file_at;
+  const bool is_overdue = IsPastDeadline(backup, now);
+  const bool awaits_first = is_overdue && !has_had_backup && !backup.has_earlier_cluster && !backup.lacked_wal;
+  if (backup.recovery.has_valid_backup.IsNo() && !awaits_first) return BackupFault{&cause::kNoValidBackup};
+  if (!is_overdue) return std::nullopt;
+  return BackupFault{has_had_backup ? &cause::kRunOverdue : &cause::kFirstRunOverdue};
+}
+
+std::optional<BackupFault> WalFault(const BackupSnapshot& backup, const Now& now) {
+  if (!backup.wal) return std::nullopt;
+  const WalChain& chain = *backup.wal;
+  const bool is_stranded = chain.stranded && (chain.stranded->is_foreign || chain.stranded->timeline < chain.timeline);
+  if (is_stranded || chain.dead_end || chain.missing > 0) return BackupFault{&cause::kWalGap};
+  if (chain.caught_up == true) return std::nullopt;
+  const double age = now.unix_seconds - chain.newest;
+  const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
+  if (age <= Seconds(backup.options.wal.value().max_age) && !segments_wait) return std::nullopt;
+  return BackupFault{&cause::kWalOld};
+}
+
+std::optional<BackupFault> SourceFault(const BackupSnapshot& backup, const Now&) {
+  std::vector<std::pair<std::string_view, const std::optional<SourceHealth>*>> sources;
+  for (std::size_t i = 0; i < backup.places.size(); ++i)
+    sources.emplace_back(backup.options.places.at(i).name, &backup.places.at(i).health);
+  if (backup.options.pgbackrest) sources.emplace_back(kPgbackrestName, &backup.pgbackrest_health);
+  sources.emplace_back(kRunReportName, &backup.report_health);
+  sources.emplace_back(kWalArchiveName, &backup.wal_health);
+  sources.emplace_back(kWalServerName, &backup.wal_server_health);
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    const auto& [name, field] = sources.at(i);
+    const std::optional<SourceHealth>& health = *field;
+    if (!health || health->status.ok()) continue;
+    // CopiesFault() reports an empty repository beside others.
+    if (field == &backup.pgbackrest_health && absl::IsNotFound(health->status) && !backup.repositories.empty())
+      continue;
+    return BackupFault{.cause = &cause::kSourceUnreadable,
+                       .hides_backups = i == 0,
+                       .source = std::string(name),
+                       .is_of_place = i < backup.places.size(),
+                       .health = *health};
+  }
+  return std::nullopt;
+}
+
+std::optional<BackupFault> UnreadableFault(const BackupSnapshot& backup, const Now&) {
+  if (!backup.last_run || backup.last_run->file.state != FileState::kUnreadable) return std::nullopt;
+  return BackupFault{.cause = &cause::kBackupUnreadable, .hides_backups = true};
+}
+
+std::optional<BackupFault> UncheckedFault(const BackupSnapshot& backup, const Now& now) {
+  const BackupOptions& options = backup.options;
+  if (backup.unchecked_since && now.unix_seconds - *backup.unchecked_since > kUncheckedSeconds)
+    return BackupFault{&cause::kBackupUnchecked};
+  const bool has_no_report = backup.report_health && backup.report_health->status.ok() && !backup.running.has_value();
+  if (!options.HasOnlyReports() || options.wal || options.schedule.given() || backup.last_run || !has_no_report)
+    return std::nullopt;
+  return BackupFault{.cause = &cause::kNothingToCheck, .hides_backups = true};
+}
+
+std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup, const Now&) {
+  for (std::size_t i = 0; i < backup.places.size(); ++i) {
+    const auto& copies = backup.places.at(i).copies;
+    if (!copies || copies->late + copies->different == 0) continue;
+    return BackupFault{.cause = &cause::kCopiesLate,
+                       .source = backup.options.places.at(i).name,
+                       .is_of_place = true,
+                       .copies = *copies};
+  }
+  for (const auto& [repository, copies] : backup.repositories)
+    if (copies.late + copies.different > 0)
+      return BackupFault{.cause = &cause::kCopiesLate, .source = repository, .copies = copies};
+  return std::nullopt;
+}
+
+std::optional<BackupFault> RetentionFault(const BackupSnapshot& backup, const Now&) {
+  if (!backup.retained_seconds || *backup.retained_seconds >= Seconds(backup.options.retention)) return std::nullopt;
+  return BackupFault{&cause::kShortRetention};
+}
+
+std::optional<BackupFault> SpaceFault(const BackupSnapshot& backup, const Now&) {
+  const double needed_bytes = backup.next_run_bytes.value_or(0);
+  for (std::size_t i = 0; i < backup.places.size(); ++i) {
+    const auto& listing = backup.places.at(i).listing;
+    if (!listing || !listing->space || listing->space->free_bytes >= needed_bytes) continue;
+    return BackupFault{.cause = &cause::kNoSpace,
+                       .source = backup.options.places.at(i).name,
+                       .is_of_place = true,
+                       .free_bytes = listing->space->free_bytes};
+  }
+  return std::nullopt;
+}
+
+std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunReport& report) {
+  if (report.started == 0) return std::nullopt;
+  std::optional<DrillFault> unmeasured;
+  for (const auto& [key, objective, measured] : {std::tuple("rto", Seconds(drill.rto), report.restore_seconds),
+                                                 std::tuple("rpo", Seconds(drill.rpo), LostSeconds(report))}) {
+    if (objective == 0) continue;
+    if (measured > objective) return DrillFault{&cause::kDrillObjective, key, objective, *measured};
+    if (!measured) unmeasured = DrillFault{&cause::kDrillUnmeasured, key};
+  }
+  return unmeasured;
+}
+
+}  // namespace
+
+std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) {
+  std::vector<BackupFault> faults;
+  for (auto find :
+       {RunFault, WalFault, SourceFault, UnreadableFault, UncheckedFault, CopiesFault, RetentionFault, SpaceFault})
+    if (auto fault = find(backup, now)) faults.push_back(*std::move(fault));
+  // Any other fault may be due to the same damage. A caveat names the backups.
+  auto is_broken = [](const PgbackrestBackup& set) { return IsBroken(set.data.state); };
+  if (faults.empty() && backup.pgbackrest && std::ranges::any_of(backup.pgbackrest->backups, is_broken))
+    faults.push_back({&cause::kOlderBackupBroken});
+  return faults;
+}
+
+bool IsPastDeadline(const BackupSnapshot& backup, const Now& now) {
+  return backup.punctuality && now.unix_seconds > backup.punctuality->deadline;
+}
+
+bool IsUnprotected(const BackupSnapshot& backup, const Cause& worst, const Now& now) {
+  if (&worst != &cause::kRunFailed) return worst.level == FaultLevel::kDanger;
+  return backup.recovery.has_valid_backup.IsNo() || !backup.last_success_at || IsPastDeadline(backup, now);
+}
+
+std::optional<DrillFault> FaultOf(const DrillSnapshot& drill, const Now& now) {
+  const RunReport report = drill.report.value_or(RunReport());
+  if (report.failed()) return DrillFault{&cause::kDrillFailed};
+  const bool is_recent =
+      report.last_success != 0 && now.unix_seconds - report.last_success <= Seconds(drill.options.max_age);
+  if (!drill.is_readable || !is_recent) return DrillFault{&cause::kDrillOverdue};
+  return ObjectiveFault(drill.options, report);
+}
+
+std::optional<double> LostSeconds(const RunReport& report) {
+  if (!report.newest_data) return std::nullopt;
+  return std::max(0.0, report.target.value_or(report.started) - *report.newest_data);
+}
