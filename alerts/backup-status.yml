@@ -37,7 +37,10 @@ groups:
             range printf "max by (state) (backup_newest_file_state{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) ==
             1" $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.state
             "valid" }}; the newest file passes its checks, but may be from an earlier run{{ else }}, the newest file is {{
-            .Labels.state }}{{ end }}{{ end }}
+            .Labels.state }}{{ end }}{{ end }}{{ range printf "group by (is)
+            (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good.
             The exporter's status page shows the reason, and what to do.

@@ -39,7 +39,9 @@ RULES: list[Rule] = [
             $labels.backup | query }} (exit status {{ .Value }}){{ end }}{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s'}) == 1" $labels.backup | query }}{{ if eq .Labels.state "valid"
             }}; the newest file passes its checks, but may be from an earlier run{{ else
-            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""",
+            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}{{ range printf "group by (is)
+            (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed'})" $labels.backup
+            | query | sortByLabel "is" }}; {{ .Labels.is }}{{ end }}""",
         description="""
             The last run ended with an error, was killed, or left a file that would not restore. Older backups may
             be good. The exporter's status page shows the reason, and what to do.""",

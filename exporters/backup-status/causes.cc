@@ -3,6 +3,8 @@
 namespace cause {
 
 const Cause kRunFailed{"run_failed", "the last run failed", "", "BackupFailed", FaultLevel::kDanger};
+const Cause kTooSmall{"too_small", "the last backup is too small", "", "BackupFailed", FaultLevel::kDanger};
+const Cause kShrunk{"shrunk", "the last backup has shrunk", "", "BackupNeedsAttention", FaultLevel::kDefect};
 const Cause kNoValidBackup{"no_valid_backup", "no place has a valid backup", "", "BackupNoneLeft", FaultLevel::kDanger};
 const Cause kRunOverdue{"run_overdue", "a backup of current data is overdue", "", "BackupMissed", FaultLevel::kDanger};
 const Cause kFirstRunOverdue{"first_run_overdue", "the first backup is overdue", "", "BackupNeverSucceeded",

@@ -6,6 +6,8 @@
 namespace cause {
 
 extern const Cause kRunFailed;
+extern const Cause kTooSmall;
+extern const Cause kShrunk;
 extern const Cause kNoValidBackup;
 extern const Cause kRunOverdue;
 extern const Cause kFirstRunOverdue;

@@ -57,8 +57,9 @@ FilesOptions ReadFiles(Fields fields, const Schedule& schedule) {
                               {"metadata", Contents::kMetadata},
                               {"unread", Contents::kUnread}});
   f.min_bytes = fields.Size("min_size", 1, 1, 1e18);
+  f.min_ratio = fields.Number("min_ratio", 0.5, 0, 1);
   // Without `names`, the folder may hold unrelated files of any size.
-  f.min_ratio = fields.Number("min_ratio", fields.Has("names") ? 0.5 : 0, 0, 1);
+  f.compares_only_dumps = !fields.Has("names") && !fields.Has("min_ratio");
   f.settle = fields.Time("settle", 5min, 0s, 24h);
   f.max_data_age = fields.Time("max_data_age", 0s, 1s, kYears);
   for (const std::string& pattern : fields.Strings("retired"))
@@ -220,6 +221,15 @@ std::string AccessAdvice(SourceOptions where) {
          "If new backups are private, end each run with: chmod -R g+rX " + folder;
 }
 
+double ReadAcceptedTime(Fields& fields) {
+  constexpr std::string_view kKey = "accept_sizes_until";
+  if (!fields.Has(kKey)) return 0;
+  const std::string text = fields.String(kKey);
+  const absl::StatusOr<double> time = ParseRfc3339(text);
+  if (!time.ok()) fields.Error(kKey, "not a time such as 2026-12-15T02:30:00Z: '" + text + "'");
+  return time.value_or(0);
+}
+
 BackupOptions ReadBackup(Fields& fields) {
   BackupOptions b;
   b.has_retention = fields.Has("retention");
@@ -228,6 +238,7 @@ BackupOptions ReadBackup(Fields& fields) {
   b.schedule = ReadSchedule(fields.Map("schedule"), zone);
   b.retention = fields.Time("retention", 24h * 7, 1min, kYears);
   b.files = ReadFiles(fields.Map("files"), b.schedule);
+  b.files.sizes_accepted_until = ReadAcceptedTime(fields);
   std::set<std::string> names;
   for (Fields& place : fields.Maps("places")) {
     b.places.push_back(ReadPlace(place, b));
@@ -239,7 +250,9 @@ BackupOptions ReadBackup(Fields& fields) {
   if (!b.HasRepository()) WarnOfNoEffect(fields, {"stored_on"}, "on places, which have their own key machine");
   if (!b.places.empty()) b.access_advice = AccessAdvice(b.places.front().source);
   if (b.places.size() > kMaxPlaces) fields.Error("places", "more than 8");
-  if (b.places.empty()) WarnOfNoEffect(fields, {"files"}, "without places");
+  const bool sets_ratio_of_pgbackrest = b.pgbackrest && fields.Map("files").Has("min_ratio");
+  if (b.places.empty() && !sets_ratio_of_pgbackrest) WarnOfNoEffect(fields, {"files"}, "without places");
+  if (b.HasOnlyReports()) WarnOfNoEffect(fields, {"accept_sizes_until"}, "without places or pgbackrest");
   if (b.HasOnlyReports()) WarnOfNoEffect(fields, {"retention"}, "on alerts without places or pgbackrest");
   const bool names_use_zone = b.files.names.uses_zone() && !fields.Map("files").Has("time_zone");
   if (!b.schedule.cron && !names_use_zone)

@@ -30,9 +30,11 @@ struct FilesOptions {
   std::vector<FileNames> retired;  // Names that runs no longer have to write.
   Contents contents = Contents::kAuto;
   double min_bytes = 0;
-  double min_ratio = 0;     // Relative to the median size of the preceding files.
-  Duration max_data_age{};  // How much older than its file the data may be. With zero, the schedule decides.
-  Duration settle{};        // A file that has not changed for this long is complete.
+  double min_ratio = 0;              // Relative to the usual size. See verdict/sizes.h.
+  bool compares_only_dumps = false;  // `min_ratio` does not apply to a file that is not known to be a backup.
+  double sizes_accepted_until = 0;   // In Unix seconds. A backup that began by then may have shrunk.
+  Duration max_data_age{};           // How much older than its file the data may be. With zero, the schedule decides.
+  Duration settle{};                 // A file that has not changed for this long is complete.
 
   bool IsRetired(const std::string& name) const;
 };

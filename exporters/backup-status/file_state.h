@@ -18,7 +18,7 @@ enum class FileState {
   kWrongFormat,       // It is not what its name says.
   kTrailingGarbage,   // It is intact, but other data follows.
   kChecksumMismatch,  // It does not match its checksum file.
-  kTooSmall,          // It is below min_size, or much smaller than its predecessors.
+  kTooSmall,          // It is below min_size, or has collapsed: see verdict/sizes.h.
   kUnreadable,        // The exporter cannot read it.
   kNotCheckable,      // It is opaque: encrypted, from another database, or in an unknown format.
 };

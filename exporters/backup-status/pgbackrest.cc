@@ -47,6 +47,7 @@ PgbackrestBackup ReadBackup(JsonView view, JsonView clusters) {
   b.start = view["timestamp"]["start"].Number().value_or(0);
   b.stop = view["timestamp"]["stop"].Number().value_or(0);
   b.repo_bytes = view["info"]["repository"]["delta"].Number().value_or(0);
+  b.database_bytes = view["info"]["size"].Number().value_or(0);
   b.damaged = view["error"].Bool().value_or(false);
   b.first_wal = view["archive"]["start"].String().value_or("");
   b.last_wal = view["archive"]["stop"].String().value_or("");

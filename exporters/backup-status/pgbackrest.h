@@ -27,8 +27,12 @@ struct PgbackrestBackup {
   Finding data{};                              // The result of comparing its files with its manifest.
   std::optional<std::int64_t> stored_bytes{};  // The size of the files in its own folder.
 
+  double database_bytes = 0;  // The size of the cluster, whatever the type of the backup. It is 0 if it is unknown.
+  std::optional<double> usual_bytes{};  // The verdict sets it if the cluster has shrunk.
+
   // Whether it counts as a run that succeeded, even if its files could not be verified.
   bool IsPresumedGood() const { return !damaged && !IsBroken(data.state); }
+  bool LacksFiles() const { return IsBroken(data.state) && data.state != FileState::kTooSmall; }
 };
 
 struct PgbackrestInfo {

@@ -58,3 +58,8 @@ std::string BasicUtc(double unix_seconds) {
   return absl::FormatTime("%E4Y%m%dT%H%M%SZ", absl::FromUnixSeconds(static_cast<std::int64_t>(unix_seconds)),
                           absl::UTCTimeZone());
 }
+
+std::string Rfc3339Utc(double unix_seconds) {
+  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%SZ", absl::FromUnixSeconds(static_cast<std::int64_t>(unix_seconds)),
+                          absl::UTCTimeZone());
+}

@@ -31,6 +31,8 @@ class Zone {
 
 // Converts "2026-12-15T08:26:13.250Z" to Unix seconds.
 absl::StatusOr<double> ParseRfc3339(const std::string& text);
+// The reverse, in UTC and in whole seconds.
+std::string Rfc3339Utc(double unix_seconds);
 // How far a local time can lie behind UTC.
 inline constexpr double kMaxZoneLagSeconds = 12 * 3600;
 // Converts a text that begins like "2026-12-15 08:26:13 UTC" or "2026-12-15 08:26:13.25+01:00". Other names of zones

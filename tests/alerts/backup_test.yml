@@ -37,6 +37,27 @@ tests:
             exp_annotations:
               summary: "a: the last backup failed (exit status 3); the newest file passes its checks, but may be from an earlier run"
 
+  - name: "BackupFailed: a collapse has both sizes, and the general cause adds nothing"
+    interval: 15s
+    input_series:
+      - {series: 'backup_last_run_success{backup="a"}', values: 0x10}
+      - {series: 'backup_newest_file_state{backup="a",state="too_small"}', values: 1x10}
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="too_small",is="it has shrunk from 2.2 MB to 390 B",cause_level="danger",cause_alert="BackupFailed"}'
+        values: 1x10
+      - {series: 'backup_last_run_success{backup="b"}', values: 0x10}
+      - series: 'ha_cause_level_info{service="backup",scope="b",cause="run_failed",is="the last run failed",cause_level="danger",cause_alert="BackupFailed"}'
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 60s
+        alertname: BackupFailed
+        exp_alerts:
+          - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
+            exp_annotations:
+              summary: "a: the last backup failed, the newest file is too_small; it has shrunk from 2.2 MB to 390 B"
+          - exp_labels: {backup: b, severity: critical, priority: P1, component: backup, site: all}
+            exp_annotations:
+              summary: "b: the last backup failed"
+
   - name: "BackupMissed: a fires after a minute; b on time for another observer, c failed, d that never
       worked, e missing are quiet; resolves"
     interval: 15s

@@ -29,7 +29,7 @@ bool IsWalStartUnknown(const BackupSnapshot& backup) {
 void AddOlderPgbackrestBackups(const PgbackrestInfo& info, std::vector<Caveat>& caveats) {
   std::vector<const PgbackrestBackup*> broken;
   for (const PgbackrestBackup& backup : info.backups)
-    if (IsBroken(backup.data.state) && &backup != &LastOf(info.backups)) broken.push_back(&backup);
+    if (backup.LacksFiles() && &backup != &LastOf(info.backups)) broken.push_back(&backup);
   if (broken.empty()) return;
   const Finding& data = LastOf(broken)->data;
   const std::string more = broken.size() > 1 ? " and " + Quantity(broken.size() - 1, "older one", "older ones") : "";

@@ -52,6 +52,8 @@ struct Problem {
 
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
+// Returns a text with figures that replaces that of the cause in alerts, or "". It changes at most once for each run.
+std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault);
 // Returns the details of the state of a file, or "".
 std::string NoteOf(const FileRecord& file);
 // Explains why the last run failed. It is empty if the run's report gives no reason.

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 
 #include "common/system/internal_error.h"
 #include "common/verdict/words.h"
@@ -82,19 +83,54 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const 
   return problem;
 }
 
+std::string SizesOf(const FileRecord& file) {
+  return "from " + BytesInWords(file.usual_bytes.value()) + " to " + BytesInWords(static_cast<double>(file.file.bytes));
+}
+
+// The key accepts all backups of the run, so the text names each that has shrunk, or at least counts it.
+void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_named, Problem& problem) {
+  constexpr std::size_t kMaxNamed = 10;
+  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i)
+    if (const FileRecord& file = backup.shrunk.at(i); file.file.name != already_named)
+      problem.rows.emplace_back("Shrunk", file.file.name + ", " + SizesOf(file) + ".");
+  if (backup.shrunk.size() > kMaxNamed)
+    problem.rows.emplace_back("Shrunk", std::to_string(backup.shrunk.size() - kMaxNamed) + " more.");
+}
+
+void AddHowToAccept(const BackupSnapshot& backup, Problem& problem) {
+  if (backup.shrunk.empty()) return;
+  // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
+  double until = 0;
+  for (const FileRecord& file : backup.shrunk) until = std::max({until, file.file.start, file.file.modified});
+  problem.rows.emplace_back("If the size is intended", "Add `accept_sizes_until: " + Rfc3339Utc(std::ceil(until)) +
+                                                           "` to the entry of this backup, and reload the exporter.");
+}
+
+Problem ShrinkProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  Problem problem{"The backup of " + backup.options.name + " has shrunk"};
+  AddShrunkFiles(backup, "", problem);
+  problem.rows.emplace_back("Do now", kCheckDataFirst);
+  problem.rows.emplace_back("If it does", "Check whether the job leaves out tables.");
+  AddHowToAccept(backup, problem);
+  return problem;
+}
+
 Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
   const LastRun& run = backup.last_run.value();
   const std::string reason = FailureReasonOf(backup);
   Problem problem{"The backup of " + backup.options.name + " failed",
                   "The last run ended " + AgoAt(run.end, now) + ".",
                   {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
+  AddShrunkFiles(backup, run.file.usual_bytes ? run.file.file.name : "", problem);
   AddLastGood(backup, now, problem);
   if (const auto& due = backup.punctuality)
     problem.rows.emplace_back(IsPastDeadline(backup, now) ? "Overdue since" : "Needed by",
                               ClockText(due->deadline, now));
-  const bool has_shrunk = run.outcome == LastRun::kMissingDatabase || run.file.state == FileState::kTooSmall;
+  const bool has_shrunk =
+      run.outcome == LastRun::kMissingDatabase || run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
   if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
   problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
+  AddHowToAccept(backup, problem);
   if (run.outcome == LastRun::kMissingDatabase)
     problem.rows.emplace_back("If it is gone for good", "Add " + AsConfiguredPattern(run.file.file.name) +
                                                             " to files.retired, and reload the exporter.");
@@ -255,6 +291,8 @@ struct CauseText {
 };
 constexpr CauseText kCauseTexts[] = {
     {&cause::kRunFailed, FailedRunProblem},
+    {&cause::kTooSmall, FailedRunProblem},
+    {&cause::kShrunk, ShrinkProblem},
     {&cause::kNoValidBackup, NoBackupProblem},
     {&cause::kRunOverdue, OverdueProblem},
     {&cause::kFirstRunOverdue, OverdueProblem},
@@ -324,7 +362,17 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
 
 }  // namespace
 
+std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
+  if (fault.cause == &cause::kShrunk)
+    return "a backup has shrunk " + SizesOf(backup.shrunk.at(0)) + ", and the key accept_sizes_until accepts that";
+  if (fault.cause != &cause::kTooSmall) return "";
+  return NoteOf(backup.last_run.value().file);
+}
+
 std::string NoteOf(const FileRecord& file) {
+  if (file.state == FileState::kTooSmall && file.usual_bytes) return "it has shrunk " + SizesOf(file);
+  if (file.state == FileState::kTooSmall)
+    return "it has " + BytesInWords(static_cast<double>(file.file.bytes)) + ", which is below files.min_size";
   if (file.kind == FindingKind::kNeedsArchive) return "it contains no WAL, and no WAL archive is configured";
   if (file.kind == FindingKind::kAwaitsWal)
     return "Barman has waited for the WAL of this backup for longer than wal.grace";

@@ -10,7 +10,12 @@ constexpr double kWalWaitSeconds = 900;
 constexpr std::uint64_t kWalWaitingSegments = 2;
 constexpr double kUncheckedSeconds = 86'400;
 
+bool IsTooSmall(const std::optional<LastRun>& run) {
+  return run && run->outcome == LastRun::kBrokenFile && run->file.state == FileState::kTooSmall;
+}
+
 std::optional<BackupFault> RunFault(const BackupSnapshot& backup, const Now& now) {
+  if (IsTooSmall(backup.last_run)) return BackupFault{&cause::kTooSmall};
   if (backup.last_run && backup.last_run->failed()) return BackupFault{&cause::kRunFailed};
   const bool has_had_backup = backup.last_success_at || backup.last_file_at;
   const bool is_overdue = IsPastDeadline(backup, now);
@@ -71,6 +76,11 @@ std::optional<BackupFault> UncheckedFault(const BackupSnapshot& backup, const No
   return BackupFault{.cause = &cause::kNothingToCheck, .hides_backups = true};
 }
 
+std::optional<BackupFault> ShrinkFault(const BackupSnapshot& backup, const Now&) {
+  if (backup.shrunk.empty() || IsTooSmall(backup.last_run)) return std::nullopt;
+  return BackupFault{&cause::kShrunk};
+}
+
 std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup, const Now&) {
   for (std::size_t i = 0; i < backup.places.size(); ++i) {
     const auto& copies = backup.places.at(i).copies;
@@ -120,12 +130,12 @@ std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunRep
 
 std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) {
   std::vector<BackupFault> faults;
-  for (auto find :
-       {RunFault, WalFault, SourceFault, UnreadableFault, UncheckedFault, CopiesFault, RetentionFault, SpaceFault})
+  for (auto find : {RunFault, WalFault, SourceFault, UnreadableFault, UncheckedFault, ShrinkFault, CopiesFault,
+                    RetentionFault, SpaceFault})
     if (auto fault = find(backup, now)) faults.push_back(*std::move(fault));
   // Any other fault may be due to the same damage. A caveat names the backups.
-  auto is_broken = [](const PgbackrestBackup& set) { return IsBroken(set.data.state); };
-  if (faults.empty() && backup.pgbackrest && std::ranges::any_of(backup.pgbackrest->backups, is_broken))
+  if (faults.empty() && backup.pgbackrest &&
+      std::ranges::any_of(backup.pgbackrest->backups, &PgbackrestBackup::LacksFiles))
     faults.push_back({&cause::kOlderBackupBroken});
   return faults;
 }
@@ -135,7 +145,7 @@ bool IsPastDeadline(const BackupSnapshot& backup, const Now& now) {
 }
 
 bool IsUnprotected(const BackupSnapshot& backup, const Cause& worst, const Now& now) {
-  if (&worst != &cause::kRunFailed) return worst.level == FaultLevel::kDanger;
+  if (&worst != &cause::kRunFailed && &worst != &cause::kTooSmall) return worst.level == FaultLevel::kDanger;
   return backup.recovery.has_valid_backup.IsNo() || !backup.last_success_at || IsPastDeadline(backup, now);
 }
 

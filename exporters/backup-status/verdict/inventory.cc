@@ -1,7 +1,6 @@
 #include "exporters/backup-status/verdict/inventory.h"
 
 #include <algorithm>
-#include <array>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -11,61 +10,65 @@
 
 namespace {
 
-constexpr std::size_t kSizesCompared = 8;
-constexpr std::size_t kMinSizesCompared = 3;
-constexpr double kCollapse = 0.2;  // As a share of min_ratio.
 constexpr double kRangeOfZonesSeconds = 26 * 3600;
 constexpr double kSameRunSeconds = 1800;
+constexpr std::size_t kMinNumberedRuns = 4;
 
 Item ItemOf(const BackupFile& file, const Finding* finding, FileState state, const NameKeys& keys, bool listed) {
   return {&file, finding, state, keys.series, keys.database, keys.size_group, keys.series == file.name, listed};
 }
 
-// Among names without a time, "shop1" and "shop2" are two databases, but "dump1" and "dump2" are two runs. A name that
-// recurs proves the former, and each name of its group is then compared only with itself.
-void SeparateRecurringNames(std::vector<Item>& items) {
+// Among names without a time, "shop1" and "shop2" are two databases, but "dump1" and "dump2" are two runs.
+bool AreNumberedRuns(const std::vector<Item*>& group, const Schedule& schedule) {
+  if (group.size() < kMinNumberedRuns) return false;
+  const double last = group.back()->file->start;
+  const double half_interval =
+      schedule.given() ? (DueAfter(schedule, last) - TimeOf(schedule, last)) / 2 : kSameRunSeconds;
   std::unordered_set<std::string_view> names;
-  std::unordered_set<std::string_view> recurring;
-  for (const Item& item : items)
-    if (item.has_fixed_name && !names.insert(item.series).second) recurring.insert(item.size_group);
+  std::size_t in_same_run = 0;
+  for (std::size_t i = 0; i < group.size(); ++i) {
+    if (!names.insert(group[i]->series).second) return false;
+    in_same_run +=
+        i > 0 && group[i]->file->start - group[i - 1]->file->start < std::min(kSameRunSeconds, half_interval);
+  }
+  return 2 * in_same_run < group.size() - 1;
+}
+
+// Unless such names count the runs, each of them is compared only with itself.
+void SeparateFixedNames(std::vector<Item>& items, const Schedule& schedule) {
+  std::unordered_map<std::string_view, std::vector<Item*>> groups;
   for (Item& item : items)
-    if (item.has_fixed_name && recurring.contains(item.size_group)) item.size_group = item.series;
+    if (item.has_fixed_name) groups[item.size_group].push_back(&item);
+  for (auto& [name, group] : groups)
+    if (!AreNumberedRuns(group, schedule))
+      for (Item* item : group) item->size_group = item->series;
 }
 
-bool IsTooSmall(const Item& item, const std::vector<const Item*>& earlier, const FilesOptions& options) {
-  const auto bytes = static_cast<double>(item.file->bytes);
-  if (bytes < options.min_bytes) return true;
-  std::array<double, kSizesCompared> sizes{};
-  std::size_t count = 0;
-  for (const Item* other : earlier) {
-    const bool may_be_other_database = item.has_fixed_name && other->file->name != item.file->name &&
-                                       other->file->modified >= item.file->modified - kSameRunSeconds;
-    if (!may_be_other_database) sizes[count++] = static_cast<double>(other->file->bytes);
-  }
-  // A few sizes do not show how much they vary, so only a collapse counts.
-  if (count < kMinSizesCompared) {
-    auto is_far_larger = [&](const Item* other) {
-      return other->series == item.series &&
-             bytes < kCollapse * options.min_ratio * static_cast<double>(other->file->bytes);
-    };
-    return !earlier.empty() && is_far_larger(earlier.front());
-  }
-  std::nth_element(sizes.data(), sizes.data() + count / 2, sizes.data() + count);
-  return bytes < options.min_ratio * sizes[count / 2];
-}
-
-// Small files enter the comparison too. So a backup that has shrunk for good is accepted once most of the last eight
-// are as small.
-void MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options) {
-  std::unordered_map<std::string_view, std::vector<const Item*>> groups;
+// A file that has not been read is not judged, but shows the usual size. So the order of the reads decides nothing.
+UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options, const UsualSizes& remembered) {
+  std::unordered_map<std::string_view, SizeComparison> groups;
   for (Item& item : items) {
-    if (!item.IsPresumedGood() || item.file->name.empty() || !item.file->has_known_size()) continue;
+    if (item.file->name.empty()) continue;
+    const auto known = remembered.find(item.size_group);
+    if (!groups.contains(item.size_group))
+      groups.try_emplace(item.size_group, options, known == remembered.end() ? UsualSize() : known->second);
+    const bool is_unread = item.state == FileState::kUnchecked;
+    if ((!item.IsPresumedGood() && !is_unread) || !item.file->has_known_size()) continue;
     if (item.finding != nullptr && !item.finding->parent.empty()) continue;  // An incremental backup may have any size.
-    std::vector<const Item*>& earlier = groups[item.size_group];
-    if (!item.is_not_downloaded && IsTooSmall(item, earlier, options)) item.state = FileState::kTooSmall;
-    if (earlier.size() == kSizesCompared) earlier.erase(earlier.begin());
-    earlier.push_back(&item);
+    const auto bytes = static_cast<double>(item.file->bytes);
+    if (bytes < options.min_bytes) {
+      if (!is_unread) item.state = FileState::kTooSmall;
+      continue;
+    }
+    const auto usual = groups.at(item.size_group).Add(item.file->start, bytes, !is_unread || item.is_not_downloaded);
+    const bool is_dump = item.state == FileState::kValid && options.contents != Contents::kUnread;
+    if (!usual || is_unread || (options.compares_only_dumps && !is_dump)) continue;
+    item.usual_bytes = usual;
+    if (IsCollapse(bytes, *usual, options)) item.state = FileState::kTooSmall;
   }
+  UsualSizes sizes;
+  for (const auto& [name, comparison] : groups) sizes.emplace(name, comparison.result());
+  return sizes;
 }
 
 // An incremental backup is only as good as the one that it needs. An earlier file that has not been read may be that
@@ -137,13 +140,19 @@ void DateTheData(std::vector<Item>& items, const BackupOptions& options) {
 }  // namespace
 
 FileRecord Item::Record() const {
-  if (kind != FindingKind::kOther) return {*file, state, finding->parent, kind};
-  if (finding == nullptr || finding->state != state) return {*file, state};
-  return {*file, state, finding->note, finding->kind};
+  FileRecord record{.file = *file, .state = state, .usual_bytes = usual_bytes};
+  if (kind != FindingKind::kOther) {
+    record.note = finding->parent;
+    record.kind = kind;
+  } else if (finding != nullptr && finding->state == state) {
+    record.note = finding->note;
+    record.kind = finding->kind;
+  }
+  return record;
 }
 
 Inventory TakeInventory(const BackupOptions& options, const Listing* listing, const FileTracker& tracker,
-                        const RunReport* run, const Now& now) {
+                        const UsualSizes& usual_sizes, const RunReport* run, const Now& now) {
   Inventory inventory;
   std::vector<Item>& items = inventory.items;
   std::unordered_set<const KnownFiles::Known*> listed;
@@ -165,14 +174,14 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
     return std::pair(a.file->start, a.listed) < std::pair(b.file->start, b.listed);
   };
   if (!std::is_sorted(items.begin(), items.end(), earlier)) std::stable_sort(items.begin(), items.end(), earlier);
-  SeparateRecurringNames(items);
+  SeparateFixedNames(items, options.schedule);
   FollowRenames(items, options.schedule, now.unix_seconds);
   if (!options.wal) MarkBackupsWithoutArchive(items);
   if (options.wal) MarkBackupsThatAwaitWal(items, now.unix_seconds - Seconds(options.wal->grace));
   LinkIncrementalBackups(items);
   DateTheData(items, options);
   MarkFilesNotDownloaded(items, options);
-  MarkSmallFiles(items, options.files);
+  inventory.usual_sizes = MarkSmallFiles(items, options.files, usual_sizes);
   return inventory;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "exporters/backup-status/verdict/file_tracker.h"
+#include "exporters/backup-status/verdict/sizes.h"
 #include "exporters/backup-status/verdict/snapshot.h"
 
 // A set of indexes into BackupOptions::places. Index 0 is the primary place, where the backups are made.
@@ -26,12 +27,13 @@ struct Item {
   bool is_of_earlier_cluster = false;
   const Item* parent = nullptr;  // The backup that an incremental one needs.
   FindingKind kind =
-      FindingKind::kOther;           // Set if the state is not that of the finding, but due to what the file needs.
-  double data_at = 0;                // The start of the file, or the time of its data if that is earlier.
-  bool has_old_data = false;         // It is a fresh copy of old data, and does not count as a run.
-  bool is_dated_by_standby = false;  // `data_at` is the last checkpoint that a standby had replayed.
-  bool may_have_old_data = false;    // That is too old, but the primary may have been quiet since.
-  bool is_not_downloaded = false;    // It is unchecked, and stays so while later backups decide the verdict.
+      FindingKind::kOther;              // Set if the state is not that of the finding, but due to what the file needs.
+  double data_at = 0;                   // The start of the file, or the time of its data if that is earlier.
+  bool has_old_data = false;            // It is a fresh copy of old data, and does not count as a run.
+  bool is_dated_by_standby = false;     // `data_at` is the last checkpoint that a standby had replayed.
+  bool may_have_old_data = false;       // That is too old, but the primary may have been quiet since.
+  bool is_not_downloaded = false;       // It is unchecked, and stays so while later backups decide the verdict.
+  std::optional<double> usual_bytes{};  // Set if it has shrunk. After a collapse, its state is kTooSmall.
 
   // Whether it counts as a backup in the checks that need no contents: schedule, size, copies and retention.
   bool IsPresumedGood() const { return state == FileState::kValid || IsUnknown(state) || is_not_downloaded; }
@@ -47,13 +49,14 @@ struct Item {
 struct Inventory {
   std::vector<Item> items;
   std::deque<NameKeys> unread_keys;  // Owns the keys of files that are not in KnownFiles.
+  UsualSizes usual_sizes;            // To be remembered for the next inventory.
 };
 
 // Merges the listing of the primary place, which may be null, with the files that have been read. Also follows renamed
 // databases, links incremental backups, dates the data, and marks files that are too small. It leaves Item::places
 // empty.
 Inventory TakeInventory(const BackupOptions& options, const Listing* listing, const FileTracker& tracker,
-                        const RunReport* run, const Now& now);
+                        const UsualSizes& usual_sizes, const RunReport* run, const Now& now);
 
 // Dates the base backups of a standby, which may have stopped replaying. `archive` may be null.
 void DateStandbyBackups(std::vector<Item>& items, const BackupOptions& options, const WalArchive* archive);

@@ -5,8 +5,10 @@
 namespace {
 
 FileRecord RecordOf(const PgbackrestBackup& backup) {
-  const BackupFile file{backup.label, backup.stored_bytes.value_or(0), backup.stop, backup.start, ""};
-  return {file, backup.data.state, backup.data.note, backup.data.kind};
+  const auto bytes =
+      backup.usual_bytes ? static_cast<std::int64_t>(backup.database_bytes) : backup.stored_bytes.value_or(0);
+  const BackupFile file{backup.label, bytes, backup.stop, backup.start, ""};
+  return {file, backup.data.state, backup.data.note, backup.data.kind, backup.usual_bytes};
 }
 
 // The result of the newest backup that has been checked.
@@ -35,6 +37,7 @@ void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
   }
   if (!snapshot.pgbackrest || snapshot.pgbackrest->backups.empty()) return;
   const PgbackrestBackup& newest = snapshot.pgbackrest->backups.back();
+  if (newest.usual_bytes) snapshot.shrunk.push_back(RecordOf(newest));
   const bool has_problem = IsBroken(newest.data.state) || newest.data.state == FileState::kUnreadable;
   if (!snapshot.options.places.empty() && !(has_problem && snapshot.newest_state == FileState::kValid)) return;
   snapshot.newest_state = newest.damaged ? FileState::kCorrupt : newest.data.state;
@@ -165,6 +168,8 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   snapshot.last_run = LatestResult(by_files, sources, now);
   snapshot.not_renewed = run.not_renewed();
   snapshot.retired_but_current = run.retired_but_current();
+  for (const Item* item : run.files())
+    if (item->usual_bytes) snapshot.shrunk.push_back(item->Record());
   if (newest_listed != nullptr) {
     snapshot.newest_state = NewestState(*newest_listed, by_files);
     snapshot.next_run_bytes = run.NextRunBytes();

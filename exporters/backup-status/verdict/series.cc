@@ -132,5 +132,9 @@ NameKeys KeysOf(const FileNames& names, const std::string& name) {
   const std::string series = SeriesOf(names, name);
   NameKeys keys{series, DatabaseOf(series), series};
   if (series == name) std::erase_if(keys.size_group, IsDigit);
+  // The number of the week, as in "orders_week.51", would leave each weekly backup with nothing to be compared with.
+  constexpr std::string_view kWeek = "week.";
+  if (const std::size_t week = keys.size_group.find(kWeek); week != std::string::npos)
+    keys.size_group.erase(week + kWeek.size(), Count(keys.size_group, week + kWeek.size(), IsDigit));
   return keys;
 }

@@ -28,6 +28,7 @@ struct FileRecord {
   FileState state = FileState::kUnchecked;
   std::string note{};
   FindingKind kind = FindingKind::kOther;
+  std::optional<double> usual_bytes{};  // Set if the file has shrunk.
 };
 
 struct LastRun {
@@ -104,6 +105,7 @@ struct BackupSnapshot {
   std::vector<std::string> not_renewed;  // Old files with fixed names, which may or may not belong to every run.
   std::vector<std::string> retired_but_current;  // Files that match files.retired, although they are up to date.
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
+  std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
   int unsaved_files = 0;                         // Listed files that do not fit into the state file.
 
   std::optional<FileState> newest_state;  // Of the newest file, or of a worse file of the same run.

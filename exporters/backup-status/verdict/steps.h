@@ -64,6 +64,8 @@ class NewestRun {
   std::optional<double> NextRunBytes() const;
   // Whether the file, which may be unchecked, began after the previous run and not after this run's newest checked one.
   bool Includes(const Item& item) const;
+  // The last file of each series.
+  const std::vector<const Item*>& files() const { return files_; }
   // For each database that a restore needs, its backups.
   const std::vector<std::vector<const Item*>>& required() const { return required_; }
   const std::vector<std::string>& not_renewed() const { return not_renewed_; }

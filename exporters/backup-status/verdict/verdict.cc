@@ -38,6 +38,10 @@ void Backup::Configure(BackupOptions options) {
   held_wal_.reset();
   sources_.Configure(options_, options);
   files_.Configure(options.files);
+  // The sizes of pgBackRest's backups are judged when they are listed.
+  const bool judges_anew = options.files.sizes_accepted_until != options_.files.sizes_accepted_until ||
+                           options.files.min_ratio != options_.files.min_ratio;
+  if (judges_anew && sources_.pgbackrest.Last()) ++looks_revision_;
   options_ = std::move(options);
   // If everything hangs, no further observation will arrive to start the wait for the new sources.
   if (watched_since_) sources_.Expect(options_, last_step_);
@@ -60,6 +64,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     const bool lists_backups =
         !options_.pgbackrest && !options_.places.empty() && place->place == options_.places[0].name;
     if (lists_backups && (place->listing || absl::IsNotFound(place->status))) ReleaseHeldWal(evidence.begin);
+    if (place->listing && !options_.places.empty() && place->place == options_.places[0].name) RememberUsualSizes(now);
   } else if (auto* contents = std::get_if<ContentsLook>(&evidence.seen)) {
     ObserveContents(*contents, end);
   } else if (auto* run = std::get_if<RunReport>(&evidence.seen)) {
@@ -69,8 +74,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     WatchDeadlines(now);
   } else if (auto* pgbackrest = std::get_if<PgbackrestLook>(&evidence.seen)) {
     // A poll that hung may return after a reload has removed its source.
-    if (options_.pgbackrest) ObservePgbackrest(*pgbackrest, end);
-    if (pgbackrest->info && pgbackrest->info == sources_.pgbackrest.Last()) ReleaseHeldWal(evidence.begin);
+    if (options_.pgbackrest) ObservePgbackrest(*pgbackrest, evidence.begin, end);
   } else if (auto* wal = std::get_if<WalLook>(&evidence.seen)) {
     if (options_.wal) ObserveWal(*wal, end);
   }
@@ -78,10 +82,37 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
   RequestSaveIfDue(now);
 }
 
-void Backup::ObservePgbackrest(const PgbackrestLook& look, const Now& end) {
+void Backup::ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& end) {
+  if (look.info) {
+    auto info = std::make_shared<PgbackrestInfo>(*look.info);
+    MarkSmallBackups(*info);
+    look.info = std::move(info);
+  }
   const std::optional<double> before = sources_.pgbackrest_success_at;
   sources_.Observe(look, end);
   saved_revision_ += sources_.pgbackrest_success_at != before;
+  if (look.info && look.info == sources_.pgbackrest.Last()) ReleaseHeldWal(begin);
+}
+
+void Backup::MarkSmallBackups(PgbackrestInfo& info) {
+  const std::string& stanza = options_.pgbackrest->stanza;
+  const UsualSize remembered = cluster_sizes_[stanza];
+  SizeComparison comparison(options_.files, remembered);
+  for (PgbackrestBackup& backup : info.backups) {
+    if (!backup.IsPresumedGood() || backup.database_bytes <= 0) continue;
+    backup.usual_bytes = comparison.Add(backup.start, backup.database_bytes);
+    if (backup.usual_bytes && IsCollapse(backup.database_bytes, *backup.usual_bytes, options_.files))
+      backup.data = {FileState::kTooSmall};
+  }
+  saved_revision_ += comparison.result() != remembered;
+  cluster_sizes_ = {{stanza, comparison.result()}};
+}
+
+void Backup::RememberUsualSizes(const Now& now) {
+  if (sources_.primary() == nullptr) return;
+  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, file_sizes_, sources_.Run(now), now);
+  saved_revision_ += inventory.usual_sizes != file_sizes_;
+  file_sizes_ = std::move(inventory.usual_sizes);
 }
 
 // An expire deletes backups together with their WAL. Beside an older list of the backups, that looks like a loss.
@@ -126,10 +157,12 @@ void Backup::WatchDeadlines(const Now& now) {
 
 void Backup::ObserveContents(const ContentsLook& look, const Now& end) {
   unsaved_files_ += files_.Observe(look.file, look.finding, end);
-  if (!read_queue_.empty() && *read_queue_.back() == look.file)
+  const bool was_next = !read_queue_.empty() && *read_queue_.back() == look.file;
+  if (was_next)
     read_queue_.pop_back();
   else
     read_queue_.clear();
+  if (was_next && read_queue_.empty()) RememberUsualSizes(end);
 }
 
 void Backup::ObserveRun(const RunReport& run, const Now& end) {
@@ -208,7 +241,7 @@ std::optional<BackupFile> Backup::NextToRead(const Now& now) {
 Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places) const {
   for (auto& place : sources_.places) places.push_back({place.Health(now), place.read_at(), place.Current(now)});
   const bool primary_is_current = !places.empty() && places[0].listing;
-  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, sources_.Run(now), now);
+  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, file_sizes_, sources_.Run(now), now);
   std::vector<Item>& items = inventory.items;
   for (Item& item : items) item.places[0] = item.listed && primary_is_current;
   for (std::size_t i = 1; i < places.size(); ++i) {
@@ -254,7 +287,7 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
 
 BackupHistory Backup::History() const {
   BackupHistory history{options_.name, watched_since_, {}, sources_.finished_report};
-  const Inventory inventory = TakeInventory(options_, nullptr, files_, nullptr, last_step_);
+  const Inventory inventory = TakeInventory(options_, nullptr, files_, file_sizes_, nullptr, last_step_);
   for (auto item = inventory.items.rbegin(); item != inventory.items.rend(); ++item) {
     const bool is_recent = item->file->modified >= last_step_.unix_seconds - BackupHistory::kDaySeconds;
     if (is_recent || history.files.size() < BackupHistory::kMinFiles) history.files.push_back(item->Record());
@@ -269,6 +302,8 @@ std::string Backup::Save(const Now&) const {
                            {"watched_since", watched_since_},
                            {"pgbackrest_success_at", sources_.pgbackrest_success_at},
                            {"failed_run", EncodeFailure(FailureIn(sources_))},
+                           {"file_sizes", EncodeUsualSizes(file_sizes_)},
+                           {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
                            {"files", files_.known().Save()}};
   return JsonValue(json).text() + "\n";
 }
@@ -278,6 +313,8 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   if (!json.ok()) return json.status();
   files_.known().Restore(json->view()["files"], json->view()["reader"].Integer().value_or(1));
   if (options_.pgbackrest) sources_.pgbackrest_success_at = json->view()["pgbackrest_success_at"].Number();
+  file_sizes_ = DecodeUsualSizes(json->view()["file_sizes"]);
+  cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);
   const auto since = json->view()["watched_since"].Number();
   if (since && *since > 0 && *since <= now.unix_seconds) watched_since_ = since;

@@ -12,8 +12,8 @@
 
 // Evaluates one backup: whether it could be restored, how old the data would be, and whether every run was on time.
 //
-// It keeps two things: the latest poll results (sources.h) and what was found in the files (file_tracker.h). A snapshot
-// is computed from them in these steps, each in time linear in the number of files:
+// It keeps the latest poll results (sources.h), what was found in the files (file_tracker.h), and the usual sizes
+// (sizes.h). A snapshot is computed from them in these steps, each in time linear in the number of files:
 //
 //   inventory.h   lists all files with their states, follows renames (renames.cc) and compares sizes
 //   copies.cc     finds each file in the other places
@@ -50,7 +50,9 @@ class Backup {
  private:
   void ObserveRun(const RunReport& run, const Now& end);
   void ObserveContents(const ContentsLook& look, const Now& end);
-  void ObservePgbackrest(const PgbackrestLook& look, const Now& end);
+  void ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& end);
+  void MarkSmallBackups(PgbackrestInfo& info);
+  void RememberUsualSizes(const Now& now);
   void ObserveWal(const WalLook& look, const Now& end);
   void ReleaseHeldWal(Instant backups_listed_from);
   void WatchDeadlines(const Now& now);
@@ -63,6 +65,8 @@ class Backup {
   BackupOptions options_;
   Sources sources_;
   FileTracker files_;
+  UsualSizes file_sizes_;
+  UsualSizes cluster_sizes_;  // By the stanza of pgBackRest.
   // Points into the primary listing, with the next file last. It spares a search through all files after each read.
   std::vector<const BackupFile*> read_queue_;
   // A listing of the archive after an expire, with its end. It waits for a later listing of the backups.

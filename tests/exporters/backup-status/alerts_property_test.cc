@@ -13,7 +13,7 @@
 #include "exporters/backup-status/eyes/contents.h"
 #include "tests/exporters/backup-status/archives.h"
 #include "tests/exporters/backup-status/dumps.h"
-#include "tests/exporters/backup-status/replay.h"
+#include "tests/exporters/backup-status/floors.h"
 
 namespace alerts_property_test {
 
@@ -126,6 +126,9 @@ class Simulation {
     for (int minute = 0; minute <= kEnd; minute += kStep) {
       std::shuffle(polls_.begin(), polls_.end(), order);
       Advance(minute);
+      // After a restart, a source that hangs is unknown until its first poll has timed out.
+      const bool awaits_first_poll = minute >= restarts_at && minute <= restarts_at + kExpiry;
+      EXPECT_EQ(awaits_first_poll ? "" : GradeWithoutCause(w_, hour()), "") << "minute " << minute;
     }
     const ReportCard card = w_.Card(hour());
     return {card.runbook, card.grade};
@@ -177,7 +180,7 @@ class Simulation {
   std::string BytesOf(int run) const {
     if (Affects("file_is_empty", run)) return "";
     if (Affects("file_is_an_error", run)) return "pg_dump: error: connection to server failed\n";
-    return Affects("file_is_cut", run) ? kind_.bytes.substr(0, kind_.bytes.size() / 10) : kind_.bytes;
+    return Affects("file_is_cut", run) ? kind_.bytes.substr(0, kind_.bytes.size() / 11) : kind_.bytes;
   }
 
   void PollReport() {

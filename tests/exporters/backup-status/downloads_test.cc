@@ -67,7 +67,7 @@ TEST_F(DownloadsTest, ADeletedBackupMakesTheOneBeforeMatter) {
 }
 
 TEST_F(DownloadsTest, SizesAreComparedWithFilesThatWereNotRead) {
-  files_.back().bytes /= 3;
+  files_.back().bytes /= 30;
   EXPECT_THAT(Poll(), ElementsAre(29, 28));
   EXPECT_EQ(Snapshot().newest_state, FileState::kTooSmall);
 }

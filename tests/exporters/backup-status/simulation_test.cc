@@ -7,7 +7,7 @@
 #include <random>
 
 #include "exporters/backup-status/listed_file.h"
-#include "tests/exporters/backup-status/replay.h"
+#include "tests/exporters/backup-status/floors.h"
 
 namespace simulation_test {
 
@@ -127,6 +127,7 @@ class History {
     }
     Look(*watched, world_.now, runs_.size(), true);
     card = watched->Card((world_.now - kMidnight) / kHour).title;
+    EXPECT_EQ(GradeWithoutCause(*watched, (world_.now - kMidnight) / kHour), "") << Config();
     Samples samples;
     AddMetrics(watched->backup.Snapshot(At(world_.now)), At(world_.now), samples);
     return ReadPage(RenderPage({&samples}, Format::kText));

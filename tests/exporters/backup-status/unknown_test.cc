@@ -36,9 +36,10 @@ TEST_P(Opaque, FileBelowMinSizeFailsTheRun) {
   EXPECT_TRUE(page.Is("backup_last_run_success", {}, 0));
 }
 
-TEST_P(Opaque, FileMuchSmallerThanItsPredecessorsFailsTheRun) {
+TEST_P(Opaque, FileMuchSmallerThanItsPredecessorsIsReported) {
   EXPECT_FALSE(Have({FileOf(0), FileOf(6), FileOf(12), FileOf(18)}, {}).Has("backup_last_run_success"));
-  EXPECT_TRUE(Have({FileOf(6), FileOf(12), FileOf(18), FileOf(24, 300'000)}, {}).Is("backup_last_run_success", {}, 0));
+  EXPECT_TRUE(
+      Have({FileOf(6), FileOf(12), FileOf(18), FileOf(24, 150'000)}, {}).Has("ha_cause_info", {{"cause", "shrunk"}}));
 }
 
 TEST_P(Opaque, FilesNeedCopiesRetentionAndFreeSpace) {

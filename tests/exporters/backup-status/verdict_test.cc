@@ -81,13 +81,12 @@ TEST(BackupVerdict, AFileMuchSmallerThanItsPredecessorsIsTooSmall) {
   for (auto& file : files) w.Read(19, file);
   EXPECT_TRUE(w.Show(19).Is("backup_newest_file_state", {{"state", "too_small"}}, 1));
   EXPECT_TRUE(w.Show(19).Is("backup_last_run_success", {}, 0));
-  // If it stays so, that is how large they are now.
   for (double hour : {24, 30, 36, 42, 48, 54}) {
     files.push_back(FileOf(hour, 3'000));
     w.List(hour + 1, "disk", files);
     w.Read(hour + 1, files.back());
   }
-  EXPECT_TRUE(w.Show(55).Is("backup_newest_file_state", {{"state", "valid"}}, 1));
+  EXPECT_TRUE(w.Show(55).Is("backup_newest_file_state", {{"state", "too_small"}}, 1));
 }
 
 // A script that dumps each database into a file of its own, all in one folder.
