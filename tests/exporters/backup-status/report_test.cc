@@ -119,6 +119,35 @@ TEST_F(ReportTest, ARunIsActiveUntilItEndsOrIsKilled) {
   EXPECT_TRUE(seen_->failed());
 }
 
+TEST_F(ReportTest, ASecondJobReportsNoFailureWhileTheFirstWorks) {
+  Process first(Command("echo $$; exec tail -f /dev/null"), Reports());
+  ASSERT_TRUE(Eventually([&] { return !first.Out().empty(); }));
+  const RunReport active = Look().value();
+  EXPECT_EQ(Run("exit 50").code, 50);
+  EXPECT_EQ(Look(), active);
+  kill(std::stoi(first.Out()), SIGKILL);
+  first.Await();
+  EXPECT_TRUE(Look().value().failed());
+}
+
+TEST_F(ReportTest, ARunThatHangsDoesNotHideALaterSuccess) {
+  Process first(Command("echo $$; exec tail -f /dev/null"), Reports());
+  ASSERT_TRUE(Eventually([&] { return !first.Out().empty(); }));
+  Run("true");
+  const double success = Look().value().last_success;
+  EXPECT_GT(success, 0);
+  kill(std::stoi(first.Out()), SIGKILL);
+  first.Await();
+  EXPECT_EQ(Look().value().last_success, success);
+}
+
+TEST_F(ReportTest, AProcessThatARunHasLeftBehindHidesNoFailure) {
+  const int left_behind = std::stoi(Run("tail -f /dev/null >/dev/null 2>&1 & echo $!").output);
+  Run("exit 3");
+  EXPECT_EQ(Look().value().exit_code, 3);
+  kill(left_behind, SIGKILL);
+}
+
 TEST_F(ReportTest, AFolderThatCannotBeWrittenStopsNoBackup) {
   const Finished run = RunCommand(Command("echo data"), Deadline::In(20s), {{"SENTINEL_REPORTS", "/nonexistent"}});
   EXPECT_EQ(run.code, 0);
