@@ -17,6 +17,8 @@ namespace {
 
 constexpr char kDrills[] = "all drills";
 constexpr Duration kListAtMost = 2min, kReadAtMost = 10s;
+// `pgbackrest info` may time out for all repositories together, and then for two single ones.
+constexpr int kInfoAttempts = 3;
 
 constexpr TargetKind kPlaceTarget{"backup_place"};
 constexpr TargetKind kWalTarget{"backup_wal"};
@@ -48,7 +50,7 @@ std::vector<Target> TargetsOf(const std::shared_ptr<BackupBoard>& board, const R
   }
   if (backup.wal) AddTarget(targets, kWalTarget, backup.name, kListAtMost).Make<WalEye>(board, *backup.wal);
   if (backup.pgbackrest)
-    AddTarget(targets, kPgbackrestTarget, backup.name, backup.pgbackrest->timeout + kListAtMost)
+    AddTarget(targets, kPgbackrestTarget, backup.name, kInfoAttempts * backup.pgbackrest->timeout + kListAtMost)
         .Make<PgbackrestEye>(board, *backup.pgbackrest);
   AddReportTarget(
       targets, backup.name, reports,

@@ -70,6 +70,17 @@ const PgbackrestBackup* PgbackrestInfo::NewestIn(int repo) const {
   return newest == backups.rend() ? nullptr : &*newest;
 }
 
+void PgbackrestInfo::Merge(const PgbackrestInfo& other) {
+  backups.insert(backups.end(), other.backups.begin(), other.backups.end());
+  std::ranges::stable_sort(backups, {}, &PgbackrestBackup::stop);
+  running |= other.running;
+  is_readable.insert(other.is_readable.begin(), other.is_readable.end());
+  if (other.status.ok()) return;
+  const std::string before = status.ok() ? "" : std::string(status.message()) + "; ";
+  status =
+      absl::Status(IsComplete() ? other.status.code() : status.code(), before + std::string(other.status.message()));
+}
+
 absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const std::string& stanza) {
   auto parsed = Json::Parse(json);
   if (!parsed.ok()) return absl::DataLossError("not JSON: " + std::string(parsed.status().message()));

@@ -48,6 +48,8 @@ struct PgbackrestInfo {
   bool IsComplete() const { return status.ok() || absl::IsNotFound(status); }
   // The newest backup in that repository, or null.
   const PgbackrestBackup* NewestIn(int repo) const;
+  // Adds what is known about further repositories.
+  void Merge(const PgbackrestInfo& other);
 };
 
 absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const std::string& stanza);

@@ -44,22 +44,61 @@ absl::Status AgeOf(const std::string& file, double written_at) {
 
 }  // namespace
 
-absl::StatusOr<std::string> PgbackrestEye::ReadJson(const Deadline& deadline) const {
+absl::StatusOr<std::string> PgbackrestEye::ReadJson(std::optional<int> repo, const Deadline& deadline) const {
   if (!options_.info_file.empty()) {
     auto text = ReadFile(options_.info_file, kMaxAnswer);
     if (text.ok()) return JsonIn(*text);
     return absl::InvalidArgumentError(options_.info_file + " " + std::string(text.status().message()));
   }
   std::vector<std::string> command = options_.command;
+  if (repo) command.push_back("--repo=" + std::to_string(*repo));
   // The stanza is named explicitly, because one that was never created would be absent from the full list.
   command.insert(command.end(), {"--stanza=" + options_.stanza, "--output=json", "info"});
   auto text = RunProgram(command, kMaxAnswer, deadline.AtMost(options_.timeout));
   return text.ok() ? JsonIn(*text) : text;
 }
 
-absl::StatusOr<PgbackrestInfo> PgbackrestEye::ReadInfo(const Deadline& deadline) const {
-  const auto text = ReadJson(deadline);
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::Query(std::optional<int> repo, const Deadline& deadline) const {
+  const auto text = ReadJson(repo, deadline);
   return text.ok() ? ReadPgbackrestInfo(*text, options_.stanza) : text.status();
+}
+
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::QueryEachRepository(const Deadline& deadline) {
+  // Nothing lists the repositories without contacting them. pgBackRest rejects a number that is not configured.
+  const std::set<int> usual_numbers = {1, 2, 3, 4};
+  PgbackrestInfo all;
+  bool has_response = false;
+  bool has_timeout = false;
+  for (const int repo : repositories_.empty() ? usual_numbers : repositories_) {
+    const auto info = Query(repo, deadline);
+    const bool is_late = absl::IsDeadlineExceeded(info.status());
+    has_response |= info.ok();
+    has_timeout |= is_late;
+    if (info.ok()) {
+      all.Merge(*info);
+    } else if (is_late || !repositories_.empty()) {
+      const std::string why = "repo" + std::to_string(repo) + ": " + std::string(info.status().message());
+      all.Merge({.status = is_late ? absl::DeadlineExceededError(why) : absl::UnknownError(why),
+                 .backups = {},
+                 .is_readable = {{repo, false}}});
+    }
+  }
+  queries_each_ = has_response && has_timeout;
+  if (has_response) return all;
+  return all.status.ok() ? absl::UnknownError("pgbackrest: no repository has responded") : all.status;
+}
+
+// pgBackRest keeps trying an unreachable repository for minutes, and prints nothing about the others until then.
+absl::StatusOr<PgbackrestInfo> PgbackrestEye::ReadInfo(const Deadline& deadline) {
+  if (queries_each_) return QueryEachRepository(deadline);
+  auto info = Query(std::nullopt, deadline);
+  if (info.ok()) {
+    repositories_.clear();
+    for (const auto& [repo, is_readable] : info->is_readable) repositories_.insert(repo);
+  }
+  if (!absl::IsDeadlineExceeded(info.status()) || repositories_.size() == 1) return info;
+  auto each = QueryEachRepository(deadline);
+  return each.ok() ? each : info;
 }
 
 // A backup that lacks files may have expired since pgBackRest listed it.

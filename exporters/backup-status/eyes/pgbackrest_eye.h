@@ -1,6 +1,8 @@
 #pragma once
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "common/scrape/scrape.h"
@@ -62,11 +64,16 @@ class PgbackrestEye : public Collector {
   Next Look(const Deadline& deadline) override;
 
  private:
-  absl::StatusOr<std::string> ReadJson(const Deadline& deadline) const;
-  absl::StatusOr<PgbackrestInfo> ReadInfo(const Deadline& deadline) const;
+  // Without `repo`, these two cover all repositories.
+  absl::StatusOr<std::string> ReadJson(std::optional<int> repo, const Deadline& deadline) const;
+  absl::StatusOr<PgbackrestInfo> Query(std::optional<int> repo, const Deadline& deadline) const;
+  absl::StatusOr<PgbackrestInfo> QueryEachRepository(const Deadline& deadline);
+  absl::StatusOr<PgbackrestInfo> ReadInfo(const Deadline& deadline);
   absl::StatusOr<PgbackrestInfo> ReadAndCheck(const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<BackupEvidence>> board_;
   const PgbackrestOptions options_;
   PgbackrestData data_;
+  std::set<int> repositories_;  // Their numbers, as of the last response for all of them.
+  bool queries_each_ = false;   // One of several repositories did not respond in the last poll.
 };
