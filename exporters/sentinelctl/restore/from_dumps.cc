@@ -153,6 +153,11 @@ absl::Status DumpLoader::Execute(const ScriptItem& statement) {
 
 absl::Status DumpLoader::Judge(const ScriptItem& statement, const SqlError& error) {
   if (IsHarmless(statement, error, tables_were_created_)) return absl::OkStatus();
+  // A dump has amounts in the notation of its server, and does not say which that is.
+  if (error.message.starts_with("invalid input syntax for type money"))
+    return absl::DataLossError("ERROR: " + error.message +
+                               ". Install the locale that `SHOW lc_monetary` names on the original server, and add "
+                               "--setting lc_monetary=LOCALE");
   if (!NeedsRemoteServer(statement, error)) return absl::DataLossError("ERROR: " + error.message);
   // Rows that belong in a local table must arrive, even if one of its constraints asks another server.
   const bool loads_rows = statement.words[0] == "COPY" || statement.words[0] == "INSERT";

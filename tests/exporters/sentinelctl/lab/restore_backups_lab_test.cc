@@ -125,6 +125,8 @@ INSTANTIATE_TEST_SUITE_P(
         {"LocaleThatCannotBeSupplied",
          kOrders + " --create | sed -E \"s/ LOCALE = '[^']*'/ LOCALE = 'English_India.1252'/\" >new.sql",
          "cannot judge the backup: install that locale"},
+        {"MoneyOfAnotherLocale", kOrders + " | sed \"/^CREATE TABLE/a price money DEFAULT '1.234,50 EUR',\" >new.sql",
+         "--setting lc_monetary="},
         {"CutInsideData", kOrders + " >new.sql; truncate -s 9000 new.sql", "has no end"},
         {"CutBetweenDatabases", "pg_dumpall | sed -n '1,/dump complete/p' >new.sql", "has no end"},
         {"CutGlobals", "pg_dumpall -g | sed -n 1,15p >globals.sql", "has no end"},
