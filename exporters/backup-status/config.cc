@@ -218,7 +218,8 @@ std::string AccessAdvice(SourceOptions where) {
   // A tool that creates private files masks the default ACL, so the first command alone would help for one night.
   return "Run as root: setfacl -R -m " + ShellWord(user + ",d:" + user) + " " + folder + "  # " +
          (contained ? "FOLDER is the one on the host that is " + ShellWord(where.directory) + " here. " : "") +
-         "If new backups are private, end each run with: chmod -R g+rX " + folder;
+         "A private parent folder needs: setfacl -m " + ShellWord(user) +
+         " PARENT. If new backups are private, end each run with: chmod -R g+rX " + folder;
 }
 
 double ReadAcceptedTime(Fields& fields) {

@@ -48,11 +48,23 @@ std::optional<Listing::Space> SpaceOf(int folder) {
   return Listing::Space{unit * static_cast<double>(s.f_bavail), unit * static_cast<double>(s.f_blocks)};
 }
 
+// Returns the highest folder above `path` that the exporter may not enter, or "".
+std::string ClosedParentOf(const std::string& path) {
+  const std::size_t last = path.find_last_not_of('/');
+  for (std::size_t slash = path.find('/', 1); slash < last; slash = path.find('/', slash + 1))
+    if (faccessat(AT_FDCWD, path.substr(0, slash).c_str(), X_OK, AT_EACCESS) != 0) return path.substr(0, slash);
+  return "";
+}
+
 }  // namespace
 
 absl::Status Folder::ForEach(const Visit& visit, const Deadline& deadline) {
   Descriptor top(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!top.open()) return Failed(path_, errno);
+  if (!top.open()) {
+    const int error = errno;
+    const std::string parent = error == EACCES ? ClosedParentOf(path_) : "";
+    return Failed(parent.empty() ? path_ : path_ + ": its parent folder " + parent, error);
+  }
   space_ = SpaceOf(top.fd());
   links_ = others_ = folders_ = 0;
   unlisted_.clear();

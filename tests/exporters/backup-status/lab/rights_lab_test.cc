@@ -43,6 +43,8 @@ TEST(BackupRightsLab, ReadAccessSufficesAndItsLackIsReported) {
     config += "  - {name: " + name + ", files: {settle: 0s}, places: [{name: disk, interval: 1s, directory: " + folder +
               "}]}\n";
   }
+  std::filesystem::create_directory(directory / "folder/below");
+  config += "  - {name: parent, places: [{name: disk, directory: " + directory / "folder/below" + "}]}\n";
   WriteText(directory / "backup.yml", config);
   const std::vector<std::string> as_service = {
       "setpriv",         "--reuid=65534", "--regid=65534", "--groups=" + backups, "--bounding-set=-all",
@@ -54,6 +56,7 @@ TEST(BackupRightsLab, ReadAccessSufficesAndItsLackIsReported) {
   const Finished checked = RunCommand(check, Deadline::In(60s * kSlower));
   EXPECT_NE(checked.code, 0);
   EXPECT_THAT(checked.output, testing::HasSubstr("file/orders.sql: Permission denied. Run as root: setfacl"));
+  EXPECT_THAT(checked.output, testing::HasSubstr("its parent folder " + directory / "folder" + ": Permission denied"));
   const Program exporter(directory / "exporter", "", {.flags = {config_file}, .wrapper = as_service});
   exporter.Await(60 * kSlower, "each has its state", [](const Page& p) {
     return p.Is("backup_newest_file_state", {{"backup", "ours"}, {"state", "valid"}}, 1) &&
