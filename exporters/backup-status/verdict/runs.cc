@@ -79,12 +79,13 @@ std::optional<OldData> OldDataOf(const Item& item) {
 }
 
 // For the schedule, a file that cannot be verified, or has not been verified yet, gets the benefit of the doubt.
-std::vector<GoodRun> CompletedRuns(const std::vector<Item>& items, const Sources& sources, double watched_since) {
+std::vector<GoodRun> CompletedRuns(const std::vector<Item>& items, const Sources& sources, double watched_since,
+                                   bool is_running) {
   std::vector<GoodRun> runs;
   std::vector<GoodRun> deleted;
   for (const Item& item : items) {
     // A file that predates the first poll and has not settled may have been copied into the place a moment ago.
-    const bool was_copied = item.state == FileState::kWriting && item.file->modified < watched_since;
+    const bool was_copied = !is_running && item.state == FileState::kWriting && item.file->modified < watched_since;
     const GoodRun run =
         item.has_old_data ? GoodRun{item.data_at, item.data_at} : GoodRun{item.file->start, item.file->modified};
     if (item.IsPresumedGood() || item.state == FileState::kUnchecked || was_copied)
@@ -119,7 +120,7 @@ double SlowestRunExcessSeconds(const std::vector<GoodRun>& runs) {
 Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources, const BackupSnapshot& snapshot,
                           double watched_since, double now) {
   const BackupOptions& options = snapshot.options;
-  const std::vector<GoodRun> runs = CompletedRuns(items, sources, watched_since);
+  const std::vector<GoodRun> runs = CompletedRuns(items, sources, watched_since, snapshot.running == true);
   double first = watched_since;
   if (!items.empty()) first = std::min(first, items.front().file->start);
   if (!runs.empty()) first = std::min(first, runs.front().start);
