@@ -24,6 +24,20 @@ bool CameWithEveryRun(const std::vector<const Item*>& backups, const Schedule& s
   return 4 * record.missed <= record.expected;
 }
 
+// A job that overwrites its file removes the evidence of a fault. The fault stands until the new file has been checked.
+std::unordered_set<const Item*> FaultsBeingOverwritten(const std::vector<Item>& items) {
+  std::unordered_map<std::string_view, const Item*> replaced;  // By name.
+  std::unordered_set<const Item*> faults;
+  for (const Item& item : items) {
+    if (!item.listed) replaced[item.file->name] = &item;
+    const auto earlier = item.listed && IsPending(item.state) ? replaced.find(item.file->name) : replaced.end();
+    if (earlier == replaced.end()) continue;
+    const FileRecord record = earlier->second->Record();
+    if (IsBroken(record.state) || record.usual_bytes || !record.damage.empty()) faults.insert(earlier->second);
+  }
+  return faults;
+}
+
 }  // namespace
 
 double PreviousStart(const std::vector<Item>& items, const Item& newest, const Schedule& schedule) {
@@ -37,9 +51,10 @@ double PreviousStart(const std::vector<Item>& items, const Item& newest, const S
 
 NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& options, bool is_listed, double now)
     : items_(items) {
+  const std::unordered_set<const Item*> overwritten = FaultsBeingOverwritten(items);
   for (const Item& item : items) {
     ++series_sizes_[item.series];
-    if ((item.listed || !is_listed) && !IsPending(item.state)) checked_.push_back(&item);
+    if ((item.listed || !is_listed || overwritten.contains(&item)) && !IsPending(item.state)) checked_.push_back(&item);
   }
   only_copies_ = checked_.empty();
   for (const Item& item : items)

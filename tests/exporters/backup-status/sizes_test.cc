@@ -112,6 +112,21 @@ TEST(Sizes, NumberedAndWeeklyNamesAreComparedButNumberedDatabasesAreNot) {
   EXPECT_EQ(alert_with("shop", ".sql", 0.1), "");
 }
 
+TEST(Sizes, ACollapseStandsWhileTheNextRunOverwritesItsFile) {
+  Watched w(Config("", "names: shop.sql"));
+  auto alert_with = [&](double hour, std::int64_t bytes, bool is_read) {
+    const double end = HourNow(hour).unix_seconds;
+    const BackupFile file{"shop.sql", bytes, end, end, std::to_string(hour)};
+    w.List(hour + 1, "disk", {file});
+    if (is_read) w.Read(hour + 1, file);
+    return w.Card(hour + 1).runbook;
+  };
+  EXPECT_EQ(alert_with(0, 1'000'000, true), "");
+  EXPECT_EQ(alert_with(24, 390, true), "BackupFailed");
+  EXPECT_EQ(alert_with(48, 1'000'000, false), "BackupFailed");
+  EXPECT_EQ(alert_with(48, 1'000'000, true), "");
+}
+
 TEST(Sizes, TheKeyAcceptsASmallerClusterOfPgbackrest) {
   const PgbackrestInfo info{.status = {},
                             .backups = {{.start = kMidnight, .stop = kMidnight + 60, .database_bytes = 5e9},
