@@ -5,6 +5,8 @@ namespace cause {
 const Cause kRunFailed{"run_failed", "the last run failed", "", "BackupFailed", FaultLevel::kDanger};
 const Cause kTooSmall{"too_small", "the last backup is too small", "", "BackupFailed", FaultLevel::kDanger};
 const Cause kShrunk{"shrunk", "the last backup has shrunk", "", "BackupNeedsAttention", FaultLevel::kDefect};
+const Cause kDamagedFile{"damaged_file", "a file beside the dump is cut off or corrupt", "", "BackupNeedsAttention",
+                         FaultLevel::kDefect};
 const Cause kNoValidBackup{"no_valid_backup", "no place has a valid backup", "", "BackupNoneLeft", FaultLevel::kDanger};
 const Cause kRunOverdue{"run_overdue", "a backup of current data is overdue", "", "BackupMissed", FaultLevel::kDanger};
 const Cause kFirstRunOverdue{"first_run_overdue", "the first backup is overdue", "", "BackupNeverSucceeded",
@@ -17,6 +19,8 @@ const Cause kBackupUnreadable{"backup_unreadable", "the newest backup cannot be 
                               FaultLevel::kDefect};
 const Cause kBackupUnchecked{"backup_unchecked", "no backup has been verified for a day", "", "BackupUnchecked",
                              FaultLevel::kDefect};
+const Cause kFirstPlaceEmpty{"first_place_empty", "the first place has no backup, so at most copies are left", "",
+                             "BackupNeedsAttention", FaultLevel::kDefect};
 const Cause kCopiesLate{"copies_late", "copies are missing or differ", "", "BackupCopiesLate", FaultLevel::kDefect};
 const Cause kShortRetention{"short_retention", "the backups do not reach back far enough", "", "BackupRetention",
                             FaultLevel::kDefect};

@@ -8,6 +8,7 @@ namespace cause {
 extern const Cause kRunFailed;
 extern const Cause kTooSmall;
 extern const Cause kShrunk;
+extern const Cause kDamagedFile;
 extern const Cause kNoValidBackup;
 extern const Cause kRunOverdue;
 extern const Cause kFirstRunOverdue;
@@ -16,6 +17,7 @@ extern const Cause kWalOld;
 extern const Cause kSourceUnreadable;
 extern const Cause kBackupUnreadable;
 extern const Cause kBackupUnchecked;
+extern const Cause kFirstPlaceEmpty;
 extern const Cause kCopiesLate;
 extern const Cause kShortRetention;
 extern const Cause kNoSpace;

@@ -41,6 +41,7 @@ enum class FindingKind {
   kNeedsParent,   // The state is due to the earlier backup that this incremental one needs.
   kAwaitsWal,     // Barman has the data, and waits for the WAL that was written during the backup.
   kNeedsArchive,  // A base backup has no WAL, and no archive is configured.
+  kWithoutDump,   // A damaged archive, in whose readable part is no dump.
 };
 
 // The result of reading a file. It is never kTooSmall, because that depends on other files.
@@ -62,5 +63,6 @@ struct Finding {
   // For a base backup of a standby, when the primary made the last checkpoint that the standby had replayed.
   std::optional<double> standby_checkpoint_at{};
   bool has_wasted_download = false;  // It proved unreadable only after much of it was downloaded.
+  std::string damage{};              // Of a valid archive: another file in it that is damaged, and how.
   bool operator==(const Finding&) const = default;
 };

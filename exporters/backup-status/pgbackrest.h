@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "exporters/backup-status/file_state.h"
+#include "exporters/backup-status/listing.h"
 
 // The output of `pgbackrest --stanza=NAME --output=json info`. It reports "ok" even with a gap in the archive, so see
 // wal_chain.h too. Times are Unix seconds.
@@ -42,7 +43,8 @@ struct PgbackrestInfo {
   bool running = false;                   // A backup is in progress.
   // By the number of each repository, whether it could be read. One without backups could.
   std::map<int, bool> is_readable{};
-  std::optional<double> written_at{};  // Set if this comes from an info_file.
+  std::optional<double> written_at{};     // Set if this comes from an info_file.
+  std::optional<Listing::Space> space{};  // Of the repository, if the configuration reveals its folder.
 
   // Whether `backups` has the backups of all repositories.
   bool IsComplete() const { return status.ok() || absl::IsNotFound(status); }

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "common/dumps/wal_names.h"
+#include "common/utf8.h"
 #include "exporters/backup-status/eyes/contents.h"
 #include "exporters/backup-status/eyes/custom_dump.h"
+#include "exporters/backup-status/eyes/kinds.h"
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/listed_file.h"
 
@@ -22,6 +24,8 @@ bool IsPartOfBaseBackup(std::string_view name) {
 
 // The settings in a Teleporter archive of Pi-hole 6 and 5.
 bool IsPiholeSettings(std::string_view name) { return name == "etc/pihole/pihole.toml" || name == "setupVars.conf"; }
+
+long FoldersAbove(const std::string& name) { return std::count(name.begin(), name.end(), '/'); }
 
 }  // namespace
 
@@ -82,10 +86,30 @@ Finding ArchiveMembers::Valid(std::int64_t bytes) const {
   finding.state = FileState::kValid;
   finding.contents_bytes = bytes;
   if (!is_base_backup && !has_undated_data_) finding.data_time = data_time_;
+  // A deeper file belongs to an application, whose users may have uploaded anything.
+  if (damaged_ && !is_base_backup && layout_.IsAmongDumps(damaged_->name)) finding.damage = damaged_->finding.damage;
   return finding;
 }
 
+void ArchiveMembers::NoteDamage(const Finding& found) {
+  const bool is_cut = found.state == FileState::kTruncated || found.state == FileState::kIncomplete;
+  const bool is_damaged = (is_cut || found.state == FileState::kCorrupt) && !PieceOf(name_);
+  if (!is_damaged && found.damage.empty()) return;
+  if (damaged_ && FoldersAbove(damaged_->name) <= FoldersAbove(name_)) return;
+  damaged_ = {name_, found};
+  if (is_damaged) damaged_->finding.damage = Abbreviate(name_, 200) + " in it is " + FileStateWords(found.state);
+}
+
+bool ArchiveMembers::HasOnlyOtherFiles() const {
+  const bool is_in_dump =
+      IsNamedLikeDump(name_) || IsPartOfDirectoryDump(name_) || (member_ && member_->payload() != Payload::kNone);
+  const bool has_had_dump =
+      payload_ != Payload::kNone || broken_ || suspect_ || opaque_ || !layout_.FoldersWithoutToc().empty();
+  return !visitor_ && !name_.empty() && !is_in_dump && !has_had_dump;
+}
+
 void ArchiveMembers::NoteFinding(Finding found) {
+  if (member_->payload() == Payload::kNone || !IsBroken(found.state)) NoteDamage(found);
   // The archive is intact, so the member was cut off before it was added.
   if (found.state == FileState::kTruncated) found.state = FileState::kIncomplete;
   const bool is_failed_output = text_.empty() || found.kind == FindingKind::kErrorOutput;
@@ -110,8 +134,7 @@ void ArchiveMembers::NoteFinding(Finding found) {
   if (is_broken_dump || (is_named_so && found.kind == FindingKind::kErrorOutput)) {
     broken_ = found;
   } else if (is_named_so && found.state != FileState::kWrongFormat) {
-    auto folders = [](const std::string& name) { return std::count(name.begin(), name.end(), '/'); };
-    if (!suspect_ || folders(name_) < folders(suspect_->name)) suspect_ = {name_, found};
+    if (!suspect_ || FoldersAbove(name_) < FoldersAbove(suspect_->name)) suspect_ = {name_, found};
   } else if (IsPartOfDirectoryDump(name_) && broken_parts_.size() < kMaxMembers) {
     if (found.state == FileState::kEmpty) found.state = FileState::kIncomplete;
     broken_parts_[WithoutCompression(name_)] = found;

@@ -22,7 +22,7 @@ using MemberVisitor = std::function<void(const std::string& name, std::int64_t b
 
 // Judges a tar or ZIP archive by its members. An intact archive proves nothing by itself: it is valid only if it holds
 // a dump, a base backup or Pi-hole's settings. Every dump in it must be complete, and every file that a table of
-// contents (toc.dat) names must be present. Other members may be anything.
+// contents (toc.dat) names must be present. Other members may be anything, but a damaged one beside the dumps is noted.
 class ArchiveMembers {
  public:
   // `depth` is the number of containers around the archive.
@@ -41,6 +41,8 @@ class ArchiveMembers {
   // `format` is "tar" or "ZIP".
   Finding Finish(const std::string& format, std::int64_t bytes) const;
   Payload payload() const { return payload_; }
+  // Whether there have been members, and none of them may be part of a dump. That includes one that has not ended.
+  bool HasOnlyOtherFiles() const;
 
  private:
   struct Suspect {
@@ -49,6 +51,7 @@ class ArchiveMembers {
   };
   void NoteStructure();
   void NoteFinding(Finding found);
+  void NoteDamage(const Finding& found);
   void NoteFacts(const Finding& found, Payload payload);
   Finding Valid(std::int64_t bytes) const;
   std::optional<Finding> MissingPart() const;
@@ -65,6 +68,7 @@ class ArchiveMembers {
   ArchiveLayout layout_;
   std::optional<Finding> broken_;
   std::optional<Suspect> suspect_;   // The shallowest member that is named like a dump, but is empty or damaged.
+  std::optional<Suspect> damaged_;   // The shallowest member that is cut off or corrupt, or holds such a file.
   std::optional<Finding> opaque_;    // About a member that may be a dump, but cannot be checked.
   Finding base_backup_;              // What the archive says about a base backup in it.
   std::optional<double> data_time_;  // Of the newest dump.

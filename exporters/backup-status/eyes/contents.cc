@@ -100,7 +100,9 @@ bool ContentsCheck::Add(std::string_view piece) {
 }
 
 Finding ContentsCheck::Finish() {
-  const Finding found = Judge();
+  Finding found = Judge();
+  if (depth_ == 0 && IsBroken(found.state) && wanted_ != Contents::kPgDump && IsArchiveWithoutDump())
+    found.kind = FindingKind::kWithoutDump;
   // A single piece of a split file looks broken, because only all pieces together form the dump.
   if (depth_ > 0 || !IsBroken(found.state) || found.state == FileState::kEmpty || !PieceOf(name_)) return found;
   return {FileState::kNotCheckable, found.contents_bytes, {}, "a piece of a file that was split"};
@@ -159,6 +161,10 @@ Finding ContentsCheck::JudgePlain() {
   Finding is = KindOf(name_, dump_.head(), wanted_);
   is.contents_bytes = bytes_;
   return is;
+}
+
+bool ContentsCheck::IsArchiveWithoutDump() const {
+  return inner_ ? inner_->IsArchiveWithoutDump() : members_ && members_->HasOnlyOtherFiles();
 }
 
 bool ContentsCheck::IsOpaque() const {

@@ -33,6 +33,7 @@ class ContentsCheck {
   void TakeTableData(std::string_view data);
   Finding Judge();
   Finding JudgePlain();
+  bool IsArchiveWithoutDump() const;
 
   std::string name_;
   const Contents wanted_;

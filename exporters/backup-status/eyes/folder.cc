@@ -58,6 +58,11 @@ std::string ClosedParentOf(const std::string& path) {
 
 }  // namespace
 
+std::optional<Listing::Space> SpaceOfFolder(const std::string& path) {
+  const Descriptor folder(open(path.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  return folder.open() ? SpaceOf(folder.fd()) : std::nullopt;
+}
+
 absl::Status Folder::ForEach(const Visit& visit, const Deadline& deadline) {
   Descriptor top(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!top.open()) {

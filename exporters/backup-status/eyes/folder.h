@@ -4,6 +4,9 @@
 #include "common/system/descriptor.h"
 #include "exporters/backup-status/eyes/source.h"
 
+// Returns nothing if the folder cannot be opened.
+std::optional<Listing::Space> SpaceOfFolder(const std::string& path);
+
 // Backups as files in a folder. Symbolic links below it are not followed, except for those of a base backup.
 class Folder : public Source {
  public:

@@ -7,6 +7,7 @@
 
 #include "common/system/file.h"
 #include "exporters/backup-status/eyes/command.h"
+#include "exporters/backup-status/eyes/folder.h"
 
 namespace {
 
@@ -123,6 +124,8 @@ Next PgbackrestEye::Look(const Deadline& deadline) {
   const std::optional<double> written_at = WrittenAt(options_.info_file);
   auto info = ReadAndCheck(deadline);
   if (info.ok()) info->written_at = written_at;
+  if (info.ok() && options_.repository && !options_.repository->s3)
+    info->space = SpaceOfFolder(options_.repository->directory);
   look.status = info.ok() ? info->status : info.status();
   if (look.status.ok() && written_at) look.status = AgeOf(options_.info_file, *written_at);
   if (info.ok()) look.info = std::make_shared<const PgbackrestInfo>(*std::move(info));

@@ -20,7 +20,8 @@ std::vector<Story> EventsOf(const BackupHistory& history) {
                                  ? "a backup" + size + " was made"
                                  : file.name + size + " is " + FileStateWords(record.state) +
                                        (NoteOf(record).empty() ? "" : ": " + NoteOf(record));
-    events.push_back({file.modified, history.name + ": " + text});
+    const std::string damage = file.name + size + " is damaged: " + record.damage;
+    events.push_back({file.modified, history.name + ": " + (record.damage.empty() ? text : damage)});
   }
   return NewestFirst(std::move(events));
 }

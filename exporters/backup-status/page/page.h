@@ -52,7 +52,7 @@ struct Problem {
 
 // Describes the most urgent problem and what to do about it. The rows of a good card are remarks.
 ReportCard StatusCardOf(const BackupSnapshot& backup, const Now& now);
-// Returns a text with figures that replaces that of the cause in alerts, or "". It changes at most once for each run.
+// Returns a more precise text that replaces that of the cause in alerts, or "". It changes at most once for each run.
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault);
 // Returns the details of the state of a file, or "".
 std::string NoteOf(const FileRecord& file);

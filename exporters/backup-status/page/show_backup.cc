@@ -51,7 +51,7 @@ const MetricTable<BackupSnapshot, 1> kOfSnapshot(
          &BackupSnapshot::retained_seconds},
         {"backup_next_file_bytes", Type::kGauge,
          "The space that the next run may need: for each of its files, a tenth more than the largest of the last "
-         "three.",
+         "three. For pgBackRest, a tenth more than its last full backup.",
          &BackupSnapshot::next_run_bytes},
     });
 

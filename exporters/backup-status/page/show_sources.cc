@@ -118,6 +118,7 @@ void AddSourceMetrics(const BackupSnapshot& backup, Samples& out) {
   if (backup.pgbackrest_health)
     out.AddState(kPgbackrestState, {name, ""}, kSourceStates, SourceState(backup.pgbackrest_health->status));
   if (backup.pgbackrest) AddPgbackrest(name, *backup.pgbackrest, out);
+  if (backup.repository_space) kOfSpace.Add(out, {name, kPgbackrestName, "all"}, *backup.repository_space);
   for (auto& [repository, copies] : backup.repositories) AddCopies(name, repository, "all", copies, out);
   if (backup.wal_health) {
     out.AddState(kWalState, {name, ""}, kSourceStates, SourceState(backup.wal_health->status));

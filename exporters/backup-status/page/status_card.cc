@@ -115,6 +115,14 @@ Problem ShrinkProblem(const BackupSnapshot& backup, const BackupFault&, const No
   return problem;
 }
 
+Problem DamageProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  const FileRecord& file = backup.damaged.value();
+  return {"A file beside the dump of " + backup.options.name + " is damaged",
+          "",
+          {{"Why", file.file.name + ": " + file.damage + "."},
+           {"Do now", "Read the log of the run, and check the free space where the job creates that file."}}};
+}
+
 Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
   const LastRun& run = backup.last_run.value();
   const std::string reason = FailureReasonOf(backup);
@@ -224,7 +232,7 @@ Problem SourceProblem(const BackupSnapshot& backup, const BackupFault& fault, co
 }
 
 Problem UnreadableProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
-  const FileRecord& file = backup.last_run.value().file;
+  const FileRecord& file = backup.unreadable.value();
   Problem problem{"It is unknown whether " + backup.options.name + " could be restored",
                   "The exporter could not verify " + file.file.name + ", and will try again.",
                   {{"Why", NoteOf(file)}}};
@@ -266,9 +274,21 @@ Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault, con
           {{"Do now", "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
 }
 
-Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
-  return {"No backup of " + backup.options.name + " has been verified for a day",
-          "The newest file is still being written, or is waiting to be read."};
+Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+  if (!fault.hides_backups)
+    return {"No backup of " + backup.options.name + " has been verified for a day",
+            "The newest file is still being written, or is waiting to be read."};
+  Problem problem{"There is no verified backup of " + backup.options.name + " yet"};
+  if (!backup.places.empty() && backup.places.at(0).listing) problem.rows.emplace_back("Why", WhyNoBackup(backup));
+  return problem;
+}
+
+Problem EmptyPlaceProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
+  return {"No backup of " + backup.options.name + " is in " + backup.options.places.at(0).name,
+          "The exporter verifies backups only there. Copies may be left in other places.",
+          {{"Why", WhyNoBackup(backup)},
+           {"Do now", "Check that the backup disk is mounted, and find what deleted the files."},
+           {"If the job moves them", "Name the place that keeps them first under `places`."}}};
 }
 
 Problem NothingToCheckProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
@@ -293,6 +313,7 @@ constexpr CauseText kCauseTexts[] = {
     {&cause::kRunFailed, FailedRunProblem},
     {&cause::kTooSmall, FailedRunProblem},
     {&cause::kShrunk, ShrinkProblem},
+    {&cause::kDamagedFile, DamageProblem},
     {&cause::kNoValidBackup, NoBackupProblem},
     {&cause::kRunOverdue, OverdueProblem},
     {&cause::kFirstRunOverdue, OverdueProblem},
@@ -301,6 +322,7 @@ constexpr CauseText kCauseTexts[] = {
     {&cause::kSourceUnreadable, SourceProblem},
     {&cause::kBackupUnreadable, UnreadableProblem},
     {&cause::kBackupUnchecked, UncheckedProblem},
+    {&cause::kFirstPlaceEmpty, EmptyPlaceProblem},
     {&cause::kNothingToCheck, NothingToCheckProblem},
     {&cause::kCopiesLate, CopiesProblem},
     {&cause::kShortRetention, RetentionProblem},
@@ -327,11 +349,15 @@ ReportCard CardOfFaults(const BackupSnapshot& backup, const std::vector<BackupFa
 
 ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
   const std::string& name = backup.options.name;
-  if (!backup.last_run) {
-    ReportCard card{Grade::kUnknown, "There is no verified backup of " + name + " yet", "", {}, ""};
-    if (!backup.places.empty() && backup.places.at(0).listing) card.rows.emplace_back("Why", WhyNoBackup(backup));
-    return card;
-  }
+  const bool has_only_wal = backup.options.HasOnlyReports() && !backup.options.schedule.given() && backup.wal;
+  if (!backup.last_run && has_only_wal)
+    return {Grade::kGood,
+            "The WAL archive of " + name + " is good",
+            "",
+            {{"Not checked", "The base backups are neither configured nor reported."}},
+            ""};
+  // A first poll or a first run is still to come, and each has its deadline.
+  if (!backup.last_run) return {Grade::kUnknown, "There is no verified backup of " + name + " yet", "", {}, ""};
   const FileRecord& file = backup.last_run->file;
   // An opaque format is intended, so there is nothing to attend to. Whether it would restore remains unknown.
   if (backup.last_run->outcome == LastRun::kUnverified)
@@ -365,6 +391,7 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
   if (fault.cause == &cause::kShrunk)
     return "a backup has shrunk " + SizesOf(backup.shrunk.at(0)) + ", and the key accept_sizes_until accepts that";
+  if (fault.cause == &cause::kBackupUnchecked && fault.hides_backups) return "no backup has been verified yet";
   if (fault.cause != &cause::kTooSmall) return "";
   return NoteOf(backup.last_run.value().file);
 }

@@ -74,10 +74,11 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
   return card;
 }
 
+bool HasFailed(const DrillSnapshot& drill) { return drill.report && drill.report->failed(); }
+
 // A problem with a backup keeps the title. Otherwise a drill takes it, and a failed one comes first.
 ReportCard WithDrills(ReportCard card, std::vector<DrillSnapshot> drills, const Now& now) {
-  std::stable_partition(drills.begin(), drills.end(),
-                        [](auto& drill) { return drill.report && drill.report->failed(); });
+  std::stable_partition(drills.begin(), drills.end(), HasFailed);
   for (const DrillSnapshot& drill : drills) {
     const std::optional<DrillFault> fault = FaultOf(drill, now);
     if (!fault) continue;
@@ -112,12 +113,17 @@ std::string RecoveryTextOfOthers(const Ordered& others, const Now& now) {
   return offsite ? text + " If their site is lost, as of " + AgoText(*offsite, now) + " or later." : text;
 }
 
-SurvivalCard NextCardOf(const std::vector<Summary>& backups, const Now& now) {
+SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<DrillSnapshot>& drills, const Now& now) {
   std::vector<std::string> lost;
   std::vector<std::string> unknown;
   for (auto& backup : backups)
     if (!backup.point()) (backup.IsUnverified() ? unknown : lost).push_back(backup.name());
   SurvivalCard card = CardTitled(Survival::kYes, "All data could be restored");
+  // A drill tests more than the exporter can, and its report does not say which backup it has used.
+  const auto failed = std::ranges::find_if(drills, HasFailed);
+  if (failed != drills.end())
+    card = {{Grade::kUnknown, "Valid backups exist, but the drill " + failed->options.name + " failed", "", {}, ""},
+            Survival::kUnknown};
   if (!unknown.empty())
     card = {{Grade::kUnknown, "It is unknown whether these could be restored: " + Joined(unknown), "", {}, ""},
             Survival::kUnknown};
@@ -210,13 +216,13 @@ Report BackupsPage::Describe(const Now& now) {
   }
   AddSinglePlaceForecasts(std::move(of_single_places), report);
   if (drills_)
-    for (Story& event : drills_->With([](const Drills& drills) { return EventsOf(drills.reports()); }))
+    for (Story& event : drills_->With([](const Drills& all) { return EventsOf(all.reports()); }))
       report.events.push_back(std::move(event));
   report.events = NewestFirst(std::move(report.events));
-  report.now = NowCardOf(backups);
-  if (drills_)
-    report.now = WithDrills(report.now, drills_->With([&](const Drills& drills) { return drills.Snapshot(now); }), now);
-  report.next = NextCardOf(backups, now);
+  std::vector<DrillSnapshot> drills;
+  if (drills_) drills = drills_->With([&](const Drills& all) { return all.Snapshot(now); });
+  report.now = WithDrills(NowCardOf(backups), drills, now);
+  report.next = NextCardOf(backups, drills, now);
   report.tables.push_back(TableOf(backups, now));
   return report;
 }

@@ -17,20 +17,25 @@ bool IsTooSmall(const std::optional<LastRun>& run) {
 std::optional<BackupFault> RunFault(const BackupSnapshot& backup, const Now& now) {
   if (IsTooSmall(backup.last_run)) return BackupFault{&cause::kTooSmall};
   if (backup.last_run && backup.last_run->failed()) return BackupFault{&cause::kRunFailed};
-  const bool has_had_backup = backup.last_success_at || backup.last_file_at;
+  const bool has_had_backup = backup.last_success_at || backup.last_file_at || backup.last_run;
   const bool is_overdue = IsPastDeadline(backup, now);
-  const bool awaits_first = is_overdue && !has_had_backup && !backup.has_earlier_cluster && !backup.lacked_wal;
+  const bool awaits_first = is_overdue && !has_had_backup;
   if (backup.recovery.has_valid_backup.IsNo() && !awaits_first) return BackupFault{&cause::kNoValidBackup};
   if (!is_overdue) return std::nullopt;
   return BackupFault{has_had_backup ? &cause::kRunOverdue : &cause::kFirstRunOverdue};
 }
 
-std::optional<BackupFault> WalFault(const BackupSnapshot& backup, const Now& now) {
+std::optional<BackupFault> WalGapFault(const BackupSnapshot& backup, const Now&) {
   if (!backup.wal) return std::nullopt;
   const WalChain& chain = *backup.wal;
   const bool is_stranded = chain.stranded && (chain.stranded->is_foreign || chain.stranded->timeline < chain.timeline);
   if (is_stranded || chain.dead_end || chain.missing > 0) return BackupFault{&cause::kWalGap};
-  if (chain.caught_up == true) return std::nullopt;
+  return std::nullopt;
+}
+
+std::optional<BackupFault> OldWalFault(const BackupSnapshot& backup, const Now& now) {
+  if (!backup.wal || backup.wal->caught_up == true) return std::nullopt;
+  const WalChain& chain = *backup.wal;
   const double age = now.unix_seconds - chain.newest;
   const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
   if (age <= Seconds(backup.options.wal.value().max_age) && !segments_wait) return std::nullopt;
@@ -62,7 +67,7 @@ std::optional<BackupFault> SourceFault(const BackupSnapshot& backup, const Now&)
 }
 
 std::optional<BackupFault> UnreadableFault(const BackupSnapshot& backup, const Now&) {
-  if (!backup.last_run || backup.last_run->file.state != FileState::kUnreadable) return std::nullopt;
+  if (!backup.unreadable) return std::nullopt;
   return BackupFault{.cause = &cause::kBackupUnreadable, .hides_backups = true};
 }
 
@@ -79,6 +84,11 @@ std::optional<BackupFault> UncheckedFault(const BackupSnapshot& backup, const No
 std::optional<BackupFault> ShrinkFault(const BackupSnapshot& backup, const Now&) {
   if (backup.shrunk.empty() || IsTooSmall(backup.last_run)) return std::nullopt;
   return BackupFault{&cause::kShrunk};
+}
+
+std::optional<BackupFault> DamageFault(const BackupSnapshot& backup, const Now&) {
+  if (!backup.damaged) return std::nullopt;
+  return BackupFault{&cause::kDamagedFile};
 }
 
 std::optional<BackupFault> CopiesFault(const BackupSnapshot& backup, const Now&) {
@@ -111,7 +121,19 @@ std::optional<BackupFault> SpaceFault(const BackupSnapshot& backup, const Now&) 
                        .is_of_place = true,
                        .free_bytes = listing->space->free_bytes};
   }
-  return std::nullopt;
+  const auto& space = backup.repository_space;
+  if (!space || space->free_bytes >= needed_bytes) return std::nullopt;
+  return BackupFault{
+      .cause = &cause::kNoSpace, .source = "the repository of pgBackRest", .free_bytes = space->free_bytes};
+}
+
+// Without the result of a run, the status is unknown.
+std::optional<BackupFault> NoResultFault(const BackupSnapshot& backup) {
+  if (backup.last_run) return std::nullopt;
+  if (backup.unchecked_since) return BackupFault{.cause = &cause::kBackupUnchecked, .hides_backups = true};
+  if (backup.places.empty() || !backup.places.at(0).listing || !backup.places.at(0).listing->files.empty())
+    return std::nullopt;
+  return BackupFault{.cause = &cause::kFirstPlaceEmpty, .hides_backups = true};
 }
 
 std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunReport& report) {
@@ -130,9 +152,10 @@ std::optional<DrillFault> ObjectiveFault(const DrillOptions& drill, const RunRep
 
 std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) {
   std::vector<BackupFault> faults;
-  for (auto find : {RunFault, WalFault, SourceFault, UnreadableFault, UncheckedFault, ShrinkFault, CopiesFault,
-                    RetentionFault, SpaceFault})
+  for (auto find : {RunFault, WalGapFault, OldWalFault, SourceFault, UnreadableFault, UncheckedFault, ShrinkFault,
+                    DamageFault, CopiesFault, RetentionFault, SpaceFault})
     if (auto fault = find(backup, now)) faults.push_back(*std::move(fault));
+  if (auto fault = NoResultFault(backup); fault && faults.empty()) faults.push_back(*std::move(fault));
   // Any other fault may be due to the same damage. A caveat names the backups.
   if (faults.empty() && backup.pgbackrest &&
       std::ranges::any_of(backup.pgbackrest->backups, &PgbackrestBackup::LacksFiles))

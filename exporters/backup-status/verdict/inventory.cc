@@ -53,7 +53,7 @@ UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options,
     if (!groups.contains(item.size_group))
       groups.try_emplace(item.size_group, options, known == remembered.end() ? UsualSize() : known->second);
     const bool is_unread = item.state == FileState::kUnchecked;
-    if ((!item.IsPresumedGood() && !is_unread) || !item.file->has_known_size()) continue;
+    if ((!item.IsPresumedGood() && !is_unread) || !item.file->has_known_size() || item.is_damaged_side_file) continue;
     if (item.finding != nullptr && !item.finding->parent.empty()) continue;  // An incremental backup may have any size.
     const auto bytes = static_cast<double>(item.file->bytes);
     if (bytes < options.min_bytes) {
@@ -69,6 +69,25 @@ UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options,
   UsualSizes sizes;
   for (const auto& [name, comparison] : groups) sizes.emplace(name, comparison.result());
   return sizes;
+}
+
+// A damaged archive of uploads does not fail a run that has a dump. But the dump may have been in the part that is
+// lost, so the archive must never have held one.
+void MarkDamagedSideFiles(std::vector<Item>& items) {
+  std::unordered_set<std::string_view> with_dumps;  // These two hold series.
+  std::unordered_set<std::string_view> unread;
+  for (const Item& item : items) {
+    const bool is_encrypted = item.finding != nullptr && item.finding->kind == FindingKind::kEncrypted;
+    if (item.state == FileState::kValid || is_encrypted) with_dumps.insert(item.series);
+    if (IsPending(item.state)) unread.insert(item.series);
+  }
+  for (Item& item : items) {
+    if (!IsBroken(item.state) || item.finding->kind != FindingKind::kWithoutDump || item.file->data) continue;
+    const bool may_be_beside_dump = !with_dumps.empty() || unread.size() > unread.count(item.series);
+    if (!may_be_beside_dump || with_dumps.contains(item.series)) continue;
+    item.is_damaged_side_file = true;
+    item.state = FileState::kNotCheckable;
+  }
 }
 
 // An incremental backup is only as good as the one that it needs. An earlier file that has not been read may be that
@@ -148,6 +167,8 @@ FileRecord Item::Record() const {
     record.note = finding->note;
     record.kind = finding->kind;
   }
+  if (finding != nullptr)
+    record.damage = is_damaged_side_file ? "it is " + FileStateWords(finding->state) : finding->damage;
   return record;
 }
 
@@ -178,6 +199,7 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
   FollowRenames(items, options.schedule, now.unix_seconds);
   if (!options.wal) MarkBackupsWithoutArchive(items);
   if (options.wal) MarkBackupsThatAwaitWal(items, now.unix_seconds - Seconds(options.wal->grace));
+  MarkDamagedSideFiles(items);
   LinkIncrementalBackups(items);
   DateTheData(items, options);
   MarkFilesNotDownloaded(items, options);

@@ -34,6 +34,7 @@ struct Item {
   bool may_have_old_data = false;       // That is too old, but the primary may have been quiet since.
   bool is_not_downloaded = false;       // It is unchecked, and stays so while later backups decide the verdict.
   std::optional<double> usual_bytes{};  // Set if it has shrunk. After a collapse, its state is kTooSmall.
+  bool is_damaged_side_file = false;    // It is broken, but is no dump. Its state is that of an intact one.
 
   // Whether it counts as a backup in the checks that need no contents: schedule, size, copies and retention.
   bool IsPresumedGood() const { return state == FileState::kValid || IsUnknown(state) || is_not_downloaded; }

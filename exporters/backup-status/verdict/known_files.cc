@@ -24,6 +24,8 @@ constexpr int kDataTimeTag = -6;
 constexpr int kNeedsArchiveTag = -7;
 constexpr int kEncryptedTag = -8;
 constexpr int kStandbyCheckpointTag = -9;
+constexpr int kDamageTag = -10;
+constexpr int kWithoutDumpTag = -11;
 
 KnownFiles::Key KeyOf(const BackupFile& file) { return {std::llround(file.start * 1000), file.name}; }
 
@@ -76,6 +78,8 @@ JsonValue EncodeFile(const BackupFile& file, const Finding& finding) {
   if (const auto& at = finding.standby_checkpoint_at) add(kStandbyCheckpointTag, std::to_string(std::llround(*at)));
   if (finding.needs_archive) add(kNeedsArchiveTag, "1");
   if (finding.kind == FindingKind::kEncrypted) add(kEncryptedTag, "1");
+  if (finding.kind == FindingKind::kWithoutDump) add(kWithoutDumpTag, "1");
+  add(kDamageTag, finding.damage);
   if (!finding.note.empty()) fields.push_back(finding.note);
   return JsonValue(fields);
 }
@@ -91,6 +95,8 @@ void DecodeTagged(long long tag, std::string_view text, Finding& finding) {
   if (tag == kStandbyCheckpointTag) finding.standby_checkpoint_at = ParseExact<std::int64_t>(text);
   if (tag == kNeedsArchiveTag) finding.needs_archive = true;
   if (tag == kEncryptedTag) finding.kind = FindingKind::kEncrypted;
+  if (tag == kWithoutDumpTag) finding.kind = FindingKind::kWithoutDump;
+  if (tag == kDamageTag) finding.damage = DecodeName(text);
 }
 
 }  // namespace

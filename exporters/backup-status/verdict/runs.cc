@@ -25,6 +25,13 @@ std::optional<LastRun> PgbackrestResult(const PgbackrestInfo& info) {
   return std::nullopt;
 }
 
+// The exporter does not know which type of backup comes next.
+std::optional<double> NextFullBackupBytes(const PgbackrestInfo& info) {
+  for (auto backup = info.backups.rbegin(); backup != info.backups.rend(); ++backup)
+    if (backup->type == "full" && backup->IsPresumedGood() && backup->repo_bytes > 0) return 1.1 * backup->repo_bytes;
+  return std::nullopt;
+}
+
 // Beside files, pgBackRest's newest backup counts only if it has a problem.
 void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
   snapshot.last_success_at = std::max(snapshot.last_success_at, sources.pgbackrest_success_at);
@@ -37,11 +44,23 @@ void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
   }
   if (!snapshot.pgbackrest || snapshot.pgbackrest->backups.empty()) return;
   const PgbackrestBackup& newest = snapshot.pgbackrest->backups.back();
+  if (snapshot.options.places.empty()) {
+    snapshot.next_run_bytes = NextFullBackupBytes(*snapshot.pgbackrest);
+    snapshot.repository_space = snapshot.pgbackrest->space;
+  }
   if (newest.usual_bytes) snapshot.shrunk.push_back(RecordOf(newest));
   const bool has_problem = IsBroken(newest.data.state) || newest.data.state == FileState::kUnreadable;
   if (!snapshot.options.places.empty() && !(has_problem && snapshot.newest_state == FileState::kValid)) return;
   snapshot.newest_state = newest.damaged ? FileState::kCorrupt : newest.data.state;
   snapshot.newest_bytes = newest.stored_bytes;
+  if (snapshot.newest_state == FileState::kUnreadable) snapshot.unreadable = RecordOf(newest);
+}
+
+// pgBackRest exits at once if another job holds its lock. That job's result counts, and the deadline catches a hang.
+bool HasYieldedToOtherJob(const RunReport& report, const Sources& sources, const Now& now) {
+  constexpr int kLockIsHeld = 50;
+  const auto info = sources.pgbackrest.Current(now);
+  return report.exit_code == kLockIsHeld && info && (info->running || sources.pgbackrest.read_at() < report.ended());
 }
 
 // A report of success proves nothing if there are files to check. A report of failure always counts.
@@ -54,17 +73,17 @@ std::optional<LastRun> LatestResult(std::optional<LastRun> last, const Sources& 
   };
   if (const auto info = sources.pgbackrest.Last())
     if (const auto result = PgbackrestResult(*info)) consider(*result, sources.pgbackrest.IsUnavailable(now));
-  if (auto& report = sources.finished_report; report && report->failed())
+  if (auto& report = sources.finished_report;
+      report && report->failed() && !HasYieldedToOtherJob(*report, sources, now))
     consider({LastRun::kReportedFailure, report->ended()}, false);
   // A later run may have failed unseen, so a success expires with its source. A failure stands until it is superseded.
   return last && expired && !last->failed() ? std::nullopt : last;
 }
 
-// A problem with any file of the run takes precedence over the state of the newest one.
-FileState NewestState(const Item& newest, const std::optional<LastRun>& run) {
-  if (IsPending(newest.state) || !run) return newest.state;
-  if (run->outcome == LastRun::kMissingDatabase) return FileState::kIncomplete;
-  return run->failed() || run->file.state == FileState::kUnreadable ? run->file.state : newest.state;
+// A problem with any file of the last run takes precedence over the newest file, also while the next run writes that.
+FileRecord WorstFile(const Item& newest, const std::optional<LastRun>& run) {
+  if (run && run->outcome == LastRun::kMissingDatabase) return {run->file.file, FileState::kIncomplete};
+  return run && (run->failed() || run->file.state == FileState::kUnreadable) ? run->file : newest.Record();
 }
 
 std::optional<OldData> OldDataOf(const Item& item) {
@@ -169,10 +188,15 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   snapshot.last_run = LatestResult(by_files, sources, now);
   snapshot.not_renewed = run.not_renewed();
   snapshot.retired_but_current = run.retired_but_current();
-  for (const Item* item : run.files())
-    if (item->usual_bytes) snapshot.shrunk.push_back(item->Record());
+  for (const Item* item : run.files()) {
+    const FileRecord record = item->Record();
+    if (record.usual_bytes) snapshot.shrunk.push_back(record);
+    if (!record.damage.empty()) snapshot.damaged = record;
+  }
   if (newest_listed != nullptr) {
-    snapshot.newest_state = NewestState(*newest_listed, by_files);
+    const FileRecord worst = WorstFile(*newest_listed, by_files);
+    snapshot.newest_state = worst.state;
+    if (worst.state == FileState::kUnreadable) snapshot.unreadable = worst;
     snapshot.next_run_bytes = run.NextRunBytes();
     snapshot.download_bytes_per_run = DownloadBytesPerRun(items, snapshot.options);
     if (newest_listed->file->has_known_size()) snapshot.newest_bytes = newest_listed->file->bytes;

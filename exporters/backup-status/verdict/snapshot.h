@@ -29,6 +29,7 @@ struct FileRecord {
   std::string note{};
   FindingKind kind = FindingKind::kOther;
   std::optional<double> usual_bytes{};  // Set if the file has shrunk.
+  std::string damage{};  // Set if the dump is intact, but this file beside it or a member of this archive is not.
 };
 
 struct LastRun {
@@ -106,14 +107,17 @@ struct BackupSnapshot {
   std::vector<std::string> retired_but_current;  // Files that match files.retired, although they are up to date.
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
   std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
+  std::optional<FileRecord> damaged;             // A file of the newest run that has FileRecord::damage.
   int unsaved_files = 0;                         // Listed files that do not fit into the state file.
 
   std::optional<FileState> newest_state;  // Of the newest file, or of a worse file of the same run.
+  std::optional<FileRecord> unreadable;   // That file, if its state is kUnreadable.
   std::optional<double> unchecked_since;  // Since when that state has been pending without a break.
   std::optional<double> newest_bytes;
   std::optional<double> oldest_valid_at;
   std::optional<double> retained_seconds;
   std::optional<double> next_run_bytes;
+  std::optional<Listing::Space> repository_space;  // Of pgBackRest, if `next_run_bytes` is its next backup.
   double download_bytes_per_run = 0;
 
   Recovery recovery;

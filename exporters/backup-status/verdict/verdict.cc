@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "common/system/state_files.h"
 #include "exporters/backup-status/verdict/steps.h"
@@ -141,7 +142,9 @@ void Backup::ReleaseHeldWal(Instant backups_listed_from) {
 void Backup::WatchDeadlines(const Now& now) {
   if (next_deadline_ && now.unix_seconds <= *next_deadline_) return;
   const BackupSnapshot snapshot = Snapshot(now);
-  unchecked_since_ = snapshot.unchecked_since;
+  // After a restart, the saved time stands until the backups have been listed.
+  if (sources_.primary() != nullptr || sources_.pgbackrest.Last())
+    saved_revision_ += std::exchange(unchecked_since_, snapshot.unchecked_since) != snapshot.unchecked_since;
   std::vector<double> deadlines;
   if (snapshot.punctuality) deadlines.push_back(snapshot.punctuality->deadline);
   if (snapshot.wal) deadlines.push_back(snapshot.wal->newest + Seconds(options_.wal->max_age));
@@ -177,7 +180,8 @@ void Backup::ObserveRun(const RunReport& run, const Now& end) {
   else if (run.last_success > (known.empty() ? 0 : known.rbegin()->second.file.modified + 1))
     remember(run.last_success, run.last_success);
   const auto previous = sources_.report.Last();
-  if (previous && previous->running() && !run.running()) ++looks_revision_;
+  // A short run may have begun and ended between two polls.
+  if (previous && !run.running() && (previous->running() || previous->started != run.started)) ++looks_revision_;
   const std::optional<RunReport> failure = FailureIn(sources_);
   sources_.Observe(run, end);
   saved_revision_ += FailureIn(sources_) != failure;
@@ -302,6 +306,7 @@ std::string Backup::Save(const Now&) const {
                            {"watched_since", watched_since_},
                            {"pgbackrest_success_at", sources_.pgbackrest_success_at},
                            {"failed_run", EncodeFailure(FailureIn(sources_))},
+                           {"unchecked_since", unchecked_since_},
                            {"file_sizes", EncodeUsualSizes(file_sizes_)},
                            {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
                            {"files", files_.known().Save()}};
@@ -313,6 +318,7 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   if (!json.ok()) return json.status();
   files_.known().Restore(json->view()["files"], json->view()["reader"].Integer().value_or(1));
   if (options_.pgbackrest) sources_.pgbackrest_success_at = json->view()["pgbackrest_success_at"].Number();
+  unchecked_since_ = json->view()["unchecked_since"].Number();
   file_sizes_ = DecodeUsualSizes(json->view()["file_sizes"]);
   cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);

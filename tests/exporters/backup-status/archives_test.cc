@@ -57,6 +57,34 @@ TEST(Archive, IsValidOnlyWithACompleteDump) {
     }
 }
 
+Finding FindingOf(const std::string& name, const std::string& bytes) {
+  ContentsCheck check(name, Contents::kNamed);
+  check.Add(bytes);
+  return check.Finish();
+}
+
+TEST(Archive, ACutFileBesideTheDumpIsNotedButNotOneOfTheApplication) {
+  const std::string uploads = Gzip(Tarred({{"photo.jpg", Encrypted(9000)}}));
+  const std::string cut = uploads.substr(0, uploads.size() / 2);
+  auto damage_with = [](const std::string& name, const std::string& bytes) {
+    const Finding finding = FindingOf("a.tar", Tarred({{"app/db/shop.sql.gz", Gzip(Dump())}, {name, bytes}}));
+    EXPECT_EQ(finding.state, FileState::kValid) << name;
+    return finding.damage;
+  };
+  EXPECT_EQ(damage_with("app/files/uploads.tar.gz", cut), "app/files/uploads.tar.gz in it is truncated");
+  EXPECT_EQ(damage_with("app/files/uploads.tar.gz", uploads), "");
+  EXPECT_EQ(damage_with("app/files/empty.tar.gz", ""), "");
+  EXPECT_EQ(damage_with("app/files/2026/upload.tar.gz", cut), "");
+}
+
+TEST(Archive, ACutOneIsWithoutADumpOnlyIfNoneHasBegun) {
+  for (const auto& [member, bytes] : Members{{"photo.jpg", kPhoto}, {"dump.sql", Dump()}, {"3001.dat", kPhoto}}) {
+    const Finding finding = FindingOf("a.tar", Tarred({{member, bytes}}).substr(0, 2000));
+    EXPECT_EQ(finding.state, FileState::kIncomplete) << member;
+    EXPECT_EQ(finding.kind == FindingKind::kWithoutDump, member == "photo.jpg") << member;
+  }
+}
+
 TEST(DumpFiles, AreValidExactlyIfTheDrillRestoresThem) {
   for (const DumpFile& file : DumpFiles()) {
     const TemporaryDirectory directory;

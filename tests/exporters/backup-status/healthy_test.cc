@@ -93,7 +93,8 @@ TEST(RotatedDump, IsNeitherLostNorAMissingDatabase) {
 TEST(FirstRun, IsNotOverdueWhileItsFileGrows) {
   Watched w("backups: [{name: a, schedule: {every: 1d}, places: [{name: disk, directory: /b}]}]");
   w.List(0, "disk", {});
-  for (auto& [hour, alert] : {std::pair(27.0, ""), std::pair(27.2, "BackupNeverSucceeded")}) {
+  // BackupUnchecked waits for a day.
+  for (auto& [hour, alert] : {std::pair(27.0, "BackupUnchecked"), std::pair(27.2, "BackupNeverSucceeded")}) {
     w.Run(hour, {.started = Unix(24)});
     w.List(hour, "disk", {DumpOf("shop", 1, 3)});
     EXPECT_EQ(w.Card(hour).runbook, alert);

@@ -185,6 +185,51 @@ TEST(Pgbackrest, AnUnreachableRepositoryIsNotAnEmptyOne) {
   }
 }
 
+TEST(Pgbackrest, ARepositoryThatHangsDoesNotHideTheFirst) {
+  TemporaryDirectory directory;
+  WriteText(directory / "repo1", R"([{"name":"a","status":{"code":0},"repo":[{"key":1,"status":{"code":0}}],)"
+                                 R"("backup":[{"label":"F","timestamp":{"start":1699920000,"stop":1699920060}}]}])");
+  PgbackrestOptions options;
+  options.stanza = "a";
+  options.timeout = 3s;
+  options.command = {"sh", "-c",
+                     "case $* in --repo=1*info) cat " + directory / "repo1" +
+                         " ;; --repo=[34]*) exit 32 ;; *info) exec tail -f /dev/null ;; *) exit 1 ;; esac",
+                     "sh"};
+  const auto board = std::make_shared<RecordingBoard>();
+  PgbackrestEye(board, options).Look(Deadline::In(120s));
+  const PgbackrestLook look = std::get<PgbackrestLook>(board->last->seen);
+  EXPECT_EQ(look.status.message(), "repo2: sh: did not finish in time");
+  Watched w(kStanza);
+  w.Post(48, look);
+  for (const std::string alert : {"BackupMissed", "BackupPlaceUnreadable"})
+    EXPECT_TRUE(w.Show(48).Has("ha_cause_level_info", {{"cause_alert", alert}})) << alert;
+}
+
+TEST(Pgbackrest, TheNextFullBackupMustFitIntoTheRepository) {
+  PgbackrestInfo info{{}, {BackupAt(0), BackupAt(1)}};
+  info.backups[0].type = "full";
+  info.backups[0].repo_bytes = 4e6;
+  for (const auto& [free_bytes, alert] : {std::pair(5e6, ""), std::pair(1e6, "BackupDiskRoom")}) {
+    Watched w(kStanza);
+    info.space = {free_bytes, 8e6};
+    w.Pgbackrest(2, info);
+    EXPECT_EQ(w.Card(2).runbook, alert);
+    EXPECT_EQ(w.Show(2).Get("backup_place_free_bytes") < w.Show(2).Get("backup_next_file_bytes"), *alert != 0);
+  }
+}
+
+TEST(Pgbackrest, AJobThatFindsTheLockHeldFailsOnlyIfNoOtherWorks) {
+  Watched w(kStanza);
+  w.Pgbackrest(1, {{}, {BackupAt(0)}});
+  w.Run(1.02, {.started = HourNow(1.01).unix_seconds, .finished = HourNow(1.01).unix_seconds, .exit_code = 50});
+  EXPECT_EQ(w.Card(1.02).runbook, "");
+  for (const auto& [is_running, alert] : {std::pair(true, ""), std::pair(false, "BackupFailed")}) {
+    w.Pgbackrest(1.03, {{}, {BackupAt(0)}, is_running});
+    EXPECT_EQ(w.Card(1.03).runbook, alert);
+  }
+}
+
 TEST(Pgbackrest, AWipedRepositoryLeavesNoBackup) {
   for (const std::string status : {R"(1,"message":"missing stanza path")",
                                    R"(99,"message":"[FileMissingError] unable to load info file 'archive.info'")"}) {

@@ -22,6 +22,29 @@ TEST(Restart, AHangingRunStaysOverdueWithoutState) {
   }
 }
 
+TEST(Restart, TheFileOfAHangingRunIsNoBackup) {
+  Watched w;
+  BackupFile empty = FileOf(6, 0);
+  empty.modified = empty.start;
+  w.Run(8, {.started = empty.start, .last_success = FileOf(0).modified});
+  w.List(8, "disk", {FileOf(0), empty});
+  w.Read(8, FileOf(0));
+  EXPECT_EQ(w.Card(8).runbook, "BackupMissed");
+}
+
+TEST(Restart, AFileThatIsNeverReadStaysAFault) {
+  Watched w("backups: [{name: a, places: [{name: disk, directory: /a}]}]");
+  w.Read(1, FileOf(0));
+  w.List(7, "disk", {FileOf(0), FileOf(6)});
+  w.Post(7, ReportLook{});
+  const std::string state = w.backup.Save(HourNow(7));
+  w.backup = Backup(w.backup.options());
+  ASSERT_TRUE(w.backup.Restore(state, HourNow(32)).ok());
+  w.Post(32, ReportLook{});
+  w.List(32, "disk", {FileOf(0), FileOf(6)});
+  EXPECT_EQ(w.Card(32).runbook, "BackupUnchecked");
+}
+
 TEST(Restart, ASavedFailureStandsUntilARunSucceeds) {
   Watched before(kReports);
   before.Run(2, {.started = Unix(1), .finished = Unix(2), .exit_code = 3});

@@ -197,8 +197,8 @@ TEST(BackupCauses, AFileThatIsNeverReadAndSegmentsThatWaitAreShown) {
     w.List(hour, "disk", {FileOf(0)});
     w.Wal(hour, {1}, 9);
     w.Post(hour, ReportLook{});
-    for (const std::string alert : {"BackupUnchecked", "BackupWalOld"})
-      EXPECT_EQ(w.Show(hour).Has("ha_cause_level_info", {{"cause_alert", alert}}), hour == 26) << alert;
+    for (const Cause* cause : {&cause::kBackupUnchecked, &cause::kWalOld})
+      EXPECT_EQ(w.Show(hour).Has("ha_cause_level_info", {{"is", std::string(cause->is)}}), hour == 26) << cause->is;
   }
 }
 
@@ -206,6 +206,76 @@ TEST(BackupCauses, ABackupWithNothingToCheckIsNotSilent) {
   Watched w("backups: [{name: a}]");
   w.Post(1, ReportLook{});
   EXPECT_EQ(w.Card(1).runbook, "BackupNeedsAttention");
+}
+
+TEST(BackupCauses, AnEmptyFirstPlaceBesideValidCopiesIsNotSilent) {
+  Watched w;
+  w.Read(1, FileOf(0));
+  w.List(1, "disk", {});
+  w.List(1, "vault", {FileOf(0)});
+  EXPECT_TRUE(w.Show(1).Has("ha_cause_info", {{"cause", "first_place_empty"}}));
+}
+
+TEST(BackupCauses, AnArchiveAloneIsGood) {
+  Watched w("backups: [{name: a, wal: {directory: /w}}]");
+  w.Wal(2, {1, 2});
+  EXPECT_EQ(w.Card(2).grade, Grade::kGood);
+}
+
+TEST(BackupCauses, ADamagedArchiveBesideADumpIsATicketUnlessItUsedToHoldOne) {
+  auto alert_with = [](FileState dump, FileState earlier_archive) {
+    Watched w("backups: [{name: a, files: {names: '*_%Y%m%d_%H%M.*'}, places: [{name: disk, directory: /a}]}]");
+    std::vector<BackupFile> files = {FileOf(0), FileOf(0.1), FileOf(6), FileOf(6.1, 900)};
+    for (BackupFile* archive : {&files[1], &files[3]}) archive->name = "uploads" + archive->name;
+    w.Read(7, files[0], dump);
+    w.Read(7, files[1], earlier_archive);
+    w.Read(7, files[2], dump);
+    w.Post(7, ContentsLook{files[3], {.state = FileState::kTruncated, .kind = FindingKind::kWithoutDump}});
+    Watched restarted;
+    restarted.backup.Configure(w.backup.options());
+    EXPECT_TRUE(restarted.backup.Restore(w.backup.Save(HourNow(7)), HourNow(7)).ok());
+    restarted.List(7, "disk", files);
+    return restarted.Card(7).runbook;
+  };
+  EXPECT_EQ(alert_with(FileState::kValid, FileState::kNotCheckable), "BackupNeedsAttention");
+  EXPECT_EQ(alert_with(FileState::kValid, FileState::kValid), "BackupFailed");
+  EXPECT_EQ(alert_with(FileState::kNotCheckable, FileState::kNotCheckable), "BackupFailed");
+}
+
+TEST(BackupCauses, TheAlertNamesTheBrokenFileWhileTheNextIsWritten) {
+  Watched w;
+  w.List(6.2, "disk", {FileOf(0), FileOf(6)});
+  w.Read(6.2, FileOf(0), FileState::kTruncated);
+  EXPECT_TRUE(w.Show(6.2).Is("backup_newest_file_state", {{"state", "truncated"}}, 1));
+}
+
+TEST(BackupCauses, RunsThatFailEveryOtherTimePageEachTime) {
+  for (const bool reports : {true, false}) {
+    Watched w;
+    std::vector<BackupFile> files;
+    for (int run = 0; run < 8; ++run) {
+      const BackupFile file = FileOf(6 * run);
+      const bool fails = run % 2 == 1;
+      const double hour = 6 * run + 1.5;
+      if (!fails) files.push_back(file);
+      if (reports) w.Run(hour, {.started = file.start, .finished = file.modified, .exit_code = fails});
+      for (const char* place : {"disk", "vault"}) w.List(hour, place, files);
+      w.Read(hour, files.back());
+      EXPECT_EQ(w.Card(hour).runbook, !fails ? "" : reports ? "BackupFailed" : "BackupMissed") << run;
+    }
+  }
+}
+
+TEST(BackupPage, PromisesNoRestoreBelowAFailedDrill) {
+  Drills drills({{.name = "restore", .max_age = std::chrono::hours(9)}});
+  const Now now = HourNow(6.5);
+  drills.Step(
+      {{"report", now.at, now.at}, "restore", RunReport{.started = kMidnight, .finished = kMidnight, .exit_code = 1}},
+      now);
+  Watched good = Good();
+  const Report report = BackupsPage({BoardOf(good)}, MakeBoard(std::move(drills))).Describe(now);
+  EXPECT_EQ(report.next.title, "Valid backups exist, but the drill restore failed");
+  EXPECT_EQ(report.next.survival, Survival::kUnknown);
 }
 
 }  // namespace status_page_test
