@@ -62,7 +62,8 @@ ReportStrip Service::Day(const std::string& name, const Now& now) const {
                       : watched_since_ > 0 ? "no outage" : "not monitored";
   if (!watch_.open()) return strip;
   strip.outages.emplace_back(open_start_unix_seconds_, now.unix_seconds);
-  strip.words = "down now, " + RoundedInWords(std::max(0.0, now.unix_seconds - open_start_unix_seconds_));
+  strip.words = Known(now) ? "down now, " + RoundedInWords(std::max(0.0, now.unix_seconds - open_start_unix_seconds_))
+                           : "down when last seen";
   return strip;
 }
 

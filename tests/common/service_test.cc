@@ -306,7 +306,8 @@ TEST(Service, TellsItsStories) {
   Service found_so(options);
   Attempted(found_so, {Fail(2, 3)});
   EXPECT_EQ(found_so.Stories()[0].text, "main: no leader (ongoing); its earlier state was not observed");
-  EXPECT_EQ(service.Day("main", NowAt(70)).words, "down now, 1 min 8 s");
+  EXPECT_EQ(service.Day("main", NowAt(3)).words.substr(0, 10), "down now, ");
+  EXPECT_EQ(service.Day("main", NowAt(70)).words, "down when last seen");
   Attempted(service, {Fail(4, 5), Ok(6, 7)});
   EXPECT_EQ(service.Summary(NowAt(7)).down_unix_seconds, 0);
   EXPECT_EQ(service.Day("main", NowAt(70)).words, "1 outage, 4.00 s");
