@@ -1,0 +1,96 @@
+"""Checks that a release's state files open whole: each fact in them is also in the file that today's exporter saves next.
+
+A folder `state*` of a release has a configuration NAME.yml, and in NAME/ the files that the released exporter wrote. None of
+the servers runs, so the exporter learns nothing that could replace a fact.
+"""
+import json
+import math
+import os
+import pathlib
+import time
+from typing import Any, Iterator
+
+import yaml
+
+from rig.exporter import Exporter
+from rig.host import loopback
+from rig.waiting import until
+
+# They describe the file, or the moment at which it was saved.
+NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "first_fail_ago", "last_fail_ago", "last_ok_ago")
+TOLERANCE = 0.01
+YEAR = 365 * 86400
+
+
+def as_of_now(state: dict[str, Any]) -> dict[str, Any]:
+    """Moves all times, as if the file had just been saved before a reboot. Some facts expire within minutes."""
+    if "saved_unix_seconds" not in state:
+        return state
+    saved = state["saved_unix_seconds"]
+    shift = math.floor(time.time() - saved)
+
+    def moved(value: Any) -> Any:
+        if isinstance(value, dict):
+            return {key: moved(member) for key, member in value.items()}
+        if isinstance(value, list):
+            return [moved(item) for item in value]
+        is_time = isinstance(value, (int, float)) and abs(value - saved) < YEAR
+        return value + shift if is_time else value
+
+    return {**moved(state), "boot_id": "another"}
+
+
+def lost_facts(old: Any, new: Any, path: str = "") -> Iterator[str]:
+    """Yields what `old` has and `new` lacks. An item of a list may have moved, and a list may have grown."""
+    if isinstance(old, dict):
+        for key in old.keys() - NO_FACTS:
+            yield from lost_facts(old[key], new.get(key) if isinstance(new, dict) else None, f"{path}.{key}")
+    elif isinstance(old, list):
+        candidates = new if new and isinstance(new, list) else [None]
+        for item in old:
+            yield from min((list(lost_facts(item, other, path + "[]")) for other in candidates), key=len)
+    elif isinstance(old, float) and isinstance(new, (int, float)):
+        if abs(old - new) > TOLERANCE:
+            yield f"{path} was {old}, is {new}"
+    elif old not in (None, "", new):
+        yield f"{path} was {old!r}, is {new!r}"
+
+
+def with_news(config: dict[str, Any], states: list[dict[str, Any]], scratch: pathlib.Path) -> dict[str, Any]:
+    """Returns a configuration with which the exporter has something to save. That is a failing route for Redis, and a new
+    file for a backup. The other exporters record an outage by themselves."""
+    for deployment in config.get("deployments", ()):
+        if "sentinels" in deployment:
+            deployment["masters"] = [master["name"] for master in states[0]["masters"]]
+            deployment["routes"] = {"rw": "127.0.0.1:9"}
+    for backup in config.get("backups", ()):
+        folder = scratch / backup["name"]
+        folder.mkdir()
+        made = time.time() - 3600
+        file = folder / time.strftime(backup["files"]["names"].replace("*", "new"), time.localtime(made))
+        file.write_text("-- a backup\n")
+        os.utime(file, (made, made))
+        backup["places"][0]["directory"] = str(folder)
+    return config
+
+
+def faults(config: pathlib.Path, program: pathlib.Path, scratch: pathlib.Path) -> Iterator[str]:
+    folder = scratch / "whole"
+    folder.mkdir()
+    states = {folder / path.name: as_of_now(json.loads(path.read_text())) for path in config.with_suffix("").glob("*.json")}
+    if not states:
+        yield "it has no state file"
+        return
+    texts = {path: json.dumps(state) for path, state in states.items()}
+    for path, text in texts.items():
+        path.write_text(text)
+    exporter = Exporter(loopback(scratch), str(program), config.read_text(), [f"--state.dir={folder}"], keeps_state=False)
+    try:
+        exporter.reload(with_news(yaml.safe_load(config.read_text()), list(states.values()), scratch))
+        until("the state is saved again", lambda: all(path.read_text() != text for path, text in texts.items()), 60, pause=0.1)
+    except TimeoutError as error:
+        yield f"{error}: {exporter.log[-500:]}"
+    finally:
+        exporter.stop()
+    for path, state in states.items():
+        yield from (f"{path.name}: {fact}" for fact in sorted(set(lost_facts(state, json.loads(path.read_text())))))
