@@ -46,7 +46,8 @@ const Finding kFindings[] = {
     {"site_certificate_warning_timestamp_seconds{} < time()", "check {{$labels.check}}", {"SiteCertificateExpiring"}},
     {"site_check_cause_info{}",
      "{{$labels.check}}: {{$labels.is}}",
-     {"SiteCheckDown", "SiteCheckUnknown", "SiteDependencyDown", "SiteFailoverOverdue", "SiteStandbyNotReady"}},
+     {"SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown", "SiteDependencyDown", "SiteFailoverOverdue",
+      "SiteStandbyNotReady"}},
 };
 
 // The series has the alert's subject, and agrees with it in the other labels, such as those of the environment.
