@@ -60,6 +60,10 @@ def _measured(series: str, words: str) -> str:
             + " {{ .Value | humanizeDuration }}.{{ end }}")
 
 
+MEMORY_RATIO = f"""(
+    {_by_node('redis_sentinel_node_memory_used_bytes')}
+    / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0))"""
+
 RULES: list[Rule] = [
     freshness("redis"),
     threshold("redis:failover_margin_seconds", 15,
@@ -624,20 +628,15 @@ RULES: list[Rule] = [
             Switch it on with CONFIG SET, without a restart, or tell the exporter that this is a cache.""",
         dashboard=HEALTH, of="master_name"),
 
-    define(
-        "redis:memory:ratio",
-        expr=f"""
-            {_by_node('redis_sentinel_node_memory_used_bytes')}
-            / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
         why="A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short burst.",
         expr=f"""
-            redis:memory:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
+            {MEMORY_RATIO} > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
             unless on (master_name, node) (
               {_by_node('redis_sentinel_node_memory_evicts')} == 1
               unless on (master_name) redis_sentinel_expected_persistence{{kind!="none"}} == 1)
-            or redis:memory:ratio and on (master_name, node) {_nodes_with("evicted")}""",
+            or {MEMORY_RATIO} and on (master_name, node) {_nodes_with("evicted")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
             limit""",
