@@ -1,5 +1,6 @@
 #include "exporters/redis-sentinel/verdict/set_parts.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <map>
 
@@ -7,6 +8,9 @@
 #include "exporters/redis-sentinel/verdict/departure.h"
 
 namespace {
+
+// With rarer polls, clients may have deleted many keys between the last one and a shutdown.
+constexpr Duration kLastPollWithin = std::chrono::seconds(20);
 
 const std::map<std::string_view, std::string_view> kKindByEvent = {
     {"-failover-abort-not-elected", "failover_not_elected"},
@@ -22,6 +26,32 @@ std::optional<Loss> LostInRestart(const NodeLook& look, const WatchedNode& node)
   if (!former_process.Succeeded(*look.info)) return {};
   const auto writes = former_process.writes();
   return writes && writes->low > 0 ? std::optional(former_process.loss()) : std::nullopt;
+}
+
+// Clients may have made as many more between the last poll and a shutdown.
+long long ChangesInLastSeconds(const std::deque<WriteMark>& marks) {
+  constexpr Duration kLastSeconds = std::chrono::seconds(2);
+  const WriteMark* earlier = &marks.front();
+  for (const WriteMark& mark : marks)
+    if (marks.back().end - mark.end >= kLastSeconds) earlier = &mark;
+  return marks.back().changes.value_or(0) - earlier->changes.value_or(0);
+}
+
+// The snapshot of a server without replicas has no such offset. But a clean shutdown saves all keys, so a file that
+// lacks many of them is older. `marks` are those of the former process.
+bool HasLoadedOlderSnapshot(const Dataset& before, const WriteMarks& marks, const Info& info) {
+  constexpr long long kMinMissingKeys = 10, kKeysPerMissingKey = 10;
+  const bool was_watched = marks.replication_id == before.replication_id && marks.marks.size() >= 2;
+  if (!was_watched || before.run_id == info.run_id || info.aof_enabled != false || !info.loaded_keys || !info.databases)
+    return false;
+  const long long permanent_before = before.keys - before.expiring_keys;
+  long long permanent = 0;
+  for (const Database& database : *info.databases)
+    permanent += database.keys - std::min(database.expires, database.keys);
+  // Keys may have expired just before the shutdown, and clients may have deleted some since the start.
+  const long long missing = std::min(permanent_before - permanent, before.keys - *info.loaded_keys);
+  return missing >= std::max(kMinMissingKeys, permanent_before / kKeysPerMissingKey) &&
+         missing / 2 > ChangesInLastSeconds(marks.marks) && marks.marks.back().unsaved_changes >= missing;
 }
 
 const NodeSettings* CurrentSettings(const NodeLook& look, const WatchedNode& node, Instant at) {
@@ -71,7 +101,9 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   const bool in_use = info.role == Role::kReplica ? info.link_up == true : is_serving;
   const bool lost_keys = node.dataset.Step(info, in_use, at, served_);
   const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
-  const bool was_reset = (lost_keys || lost_writes) && RecordLoss(Removal::kReset, look.node, at);
+  const bool is_older = is_serving && !has_replicas && served_ && members.nodes.stale_after() <= kLastPollWithin &&
+                        HasLoadedOlderSnapshot(*served_, node.marks, info);
+  const bool was_reset = (lost_keys || lost_writes || is_older) && RecordLoss(Removal::kReset, look.node, at);
   if (was_reset) {
     if (CauseOfRemoval(Removal::kReset, durability()) == &kLostData) node.dataset.CountReset();
     incidents_.Happened(lost_keys ? "dataset_reset" : "older_data", look.node, now.Unix(at));

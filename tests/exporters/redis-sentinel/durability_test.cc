@@ -41,6 +41,33 @@ TEST(Durability, ALossIsJudgedByTheSetUpBeforeIt) {
     }
 }
 
+TEST(Durability, ASingleServerThatCrashesLosesTheKeysSinceItsSnapshot) {
+  struct Case {
+    std::string what;
+    long long expiring, changes_per_second, loaded;
+    std::string faults;
+  };
+  for (const Case& c : std::vector<Case>{{"a crash", 0, 5, 1500, kTicket},
+                                         {"a clean shutdown", 0, 5, 1995, ""},
+                                         {"workers drain a queue until the shutdown", 0, 400, 1500, ""},
+                                         {"keys expire just before the shutdown", 500, 5, 1500, ""}}) {
+    SingleServer server;
+    server.Saves(false, true);
+    server.info.databases = {{0, 2000, c.expiring}};
+    server.info.unsaved_changes = 500;
+    server.Run(5, [&] { *server.info.unsaved_changes += c.changes_per_second; });
+    server.RestartEmpty();
+    server.info.loading = true;
+    server.info.loaded_keys = 0;
+    server.Run(2);
+    server.info.loading = false;
+    server.info.loaded_keys = c.loaded;
+    server.info.databases = {{0, c.loaded, 0}};
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), c.faults) << c.what;
+  }
+}
+
 TEST(Durability, AServerWithAReplicaIsNoCache) {
   SingleServer server;
   server.Saves(false, false);
