@@ -1,5 +1,7 @@
 #include "exporters/pihole/eyes/api_poll.h"
 
+#include <algorithm>
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -7,6 +9,7 @@ namespace {
 constexpr Duration kLoginAtMost = 15s;
 // Requests are begun for two timeouts; the last one may be for drift, which are five.
 constexpr int kTimeoutsAPoll = 2, kTimeoutsAtLast = 5;
+constexpr double kLongestUptimeSeconds = 1e9;  // A longer one would overflow the clock.
 
 std::optional<ApiMode> Given(ApiMode mode) {
   return mode == ApiMode::kAuto ? std::nullopt : std::optional(mode);
@@ -73,6 +76,8 @@ absl::Status ApiPoll::PollCurrent(const Deadline& deadline) {
   if (status.ok()) {
     PollDeadlines deadlines{deadline.AtMost(kTimeoutsAPoll * options_.timeout), deadline};
     status = current_.Poll(now, deadlines, snapshot_);
+    if (const auto& ftl = snapshot_.ftl; ftl.value && ftl.value->uptime_seconds)
+      session_.NoteServerStart(ftl.at - FromSeconds(std::min(*ftl.value->uptime_seconds, kLongestUptimeSeconds)));
   }
   return session_.shut_out() ? AskIfAlive(status, deadline) : status;
 }

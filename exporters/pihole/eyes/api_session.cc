@@ -10,6 +10,7 @@
 namespace {
 
 constexpr int kMaxOrphans = 16;  // as many as there are seats
+constexpr Duration kUptimeError = std::chrono::seconds(1);
 
 double Random() {
   static thread_local std::minstd_rand engine{std::random_device()()};
@@ -149,6 +150,12 @@ absl::StatusOr<std::string> ApiSession::Get(const std::string& path, const Deadl
   if (!reply.ok()) return reply.status();
   if (reply->code != 200) return client_.Refusal(request, *reply);
   return std::move(reply->body);
+}
+
+void ApiSession::NoteServerStart(Instant started) {
+  if (server_started_ && started < *server_started_ + kUptimeError) return;
+  server_started_ = started;
+  pace_.ForgetEarlierSeats();
 }
 
 void ApiSession::Leave(const Deadline& deadline) {

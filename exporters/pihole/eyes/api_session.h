@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -50,6 +51,9 @@ class ApiSession {
   // Gives the seat back. It is kept if that gets no answer: then the next process may take it.
   void Leave(const Deadline& deadline);
 
+  // When FTL started, by its uptime. Sessions that it lost in a crash do not count against further logins.
+  void NoteServerStart(Instant started);
+
   bool entered() const { return entered_; }
   // We are not let in, and no login may be tried now.
   bool shut_out() const { return !entered_ && !pace_.MayTry(means_.clock()); }
@@ -71,6 +75,7 @@ class ApiSession {
   std::string sid_;
   bool entered_ = false;    // let in, with a SID or because no password is set
   LoginPace pace_;
+  std::optional<Instant> server_started_;  // The latest one, because a load balancer alternates between several.
   std::string refused_;     // the password that was
   ApiState denied_state_ = ApiState::kAuthFailed;
   absl::Status denied_;     // why not, while no login may be tried

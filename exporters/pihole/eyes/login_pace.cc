@@ -45,6 +45,10 @@ void LoginPace::Failed(ApiState why, Instant now, double chance) {
   not_before_ = now + Longer(wait, chance);
 }
 
+void LoginPace::ForgetEarlierSeats() {
+  while (seats_.size() > 1) seats_.pop_front();
+}
+
 void LoginPace::Renew() {
   failed_ = failed_while_busy_ = 0;
   not_before_ = Instant::min();

@@ -27,6 +27,8 @@ class LoginPace {
   void Failed(ApiState why, Instant now, double chance);
   // The password is another one now: what failed before counts no more.
   void Renew();
+  // FTL has started anew, and has lost our sessions with that. Only the last login still holds a seat.
+  void ForgetEarlierSeats();
 
  private:
   void TookASeat(Instant now);

@@ -93,4 +93,17 @@ TEST(ApiSeats, AreNotTakenAgainAndAgainWhenTheyAlwaysVanish) {
   EXPECT_LE(fake.Count({"logins", "right"}), 3 * 12);
 }
 
+// Sessions that are lost in crashes hold no seats, and are no sign of a load balancer.
+TEST(ApiSeats, AreTakenAgainAfterEachCrash) {
+  FakePihole fake(R"({"password": "secret"})");
+  Exporter exporter(fake);
+  for (int i = 0; i < 20; ++i) {
+    exporter.polls.later += 60s;
+    // Each of these processes reports that it started later than the last one.
+    fake.Tell(R"({"logout": true, "bodies": {"/api/info/ftl": {"ftl": {"uptime": )" + std::to_string((20 - i) * 600000) + "}}}}");
+    ASSERT_EQ(exporter.polls.StateName(), "ok") << i << ": " << exporter.polls.status;
+  }
+  EXPECT_EQ(fake.Count({"seats_most"}), 1);
+}
+
 }  // namespace api_seats_test
