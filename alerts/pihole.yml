@@ -2,6 +2,7 @@
 # README.md explains the conventions, and runbooks/ALERT.md what to do.
 #
 # - `scope` of the shared series is the Pi-hole's name, or "all" for all of them together.
+# - The service `dns_redundancy` has only a share of downtime: the times in which two or more Pi-holes were down at once.
 # - `site` is always `all`, because clients may query any Pi-hole.
 #
 # sentinel-rules wrote this file. Change its settings instead of editing the file: see alerts/README.md.
@@ -110,7 +111,7 @@ groups:
             timestamp(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) < 90) == 1" $labels.pihole
             $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
             $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -131,12 +132,13 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, service, scope) (
-              ha_since_last_failure_seconds{service=~"dns|dns_route",exported_service=""}
+              ha_since_last_failure_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
               and time() - timestamp(ha_since_last_failure_seconds) < 90
             ) < 75
           )
           unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"dns|dns_route",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+            and time() - timestamp(ha_downtime_ratio) < 90
             unless ha_since_last_failure_seconds{exported_service=""}
           )
 
@@ -144,7 +146,8 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, scope) (
             min by (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"dns|dns_route",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+              ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+              and time() - timestamp(ha_downtime_ratio) < 90
               and on (namespace, env, environment, team, job, instance, service, scope)
                 ha_cause_level_info{cause_alert="PiholesOftenDown",exported_service=""}
             )
@@ -165,9 +168,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            DNS{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}: down for {{ $value | humanizePercentage }} of
-            the last ten minutes{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert='PiholesOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            {{ if printf
+            "ha_cause_level_info{service='dns_redundancy',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}Several Pi-holes{{ else }}DNS{{ end }}{{
+            if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}: down for {{ $value | humanizePercentage }} of the
+            last ten minutes{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='PiholesOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
           description: >-
@@ -185,7 +191,7 @@ groups:
           label_replace(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"dns|dns_route",exported_service=""}
+                ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
                 and time() - timestamp(ha_downtime_ratio) < 90
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
@@ -215,7 +221,7 @@ groups:
           summary: >-
             {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
             (is)
-            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
           description: >-
@@ -244,7 +250,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: new names do not resolve{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeUpstreamDead',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -277,9 +283,9 @@ groups:
           summary: >-
             {{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }}){{ range printf "group by (is,
             who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDegraded',cause=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pihole $labels.reason $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{
+            .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDegraded.md{{ end }}
@@ -288,8 +294,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The longest duration that an exporter reports, because a restart resets it. One exporter that sees a blocked name
-      # overrules the others. Only an exporter with access to the API knows that blocking was switched off.
+      # The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
+      # blocked name overrules the others. Only an exporter with access to the API knows that blocking was switched off.
       - alert: PiholeBlockingOff
         expr: >-
           (
@@ -340,7 +346,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The metric's label `component` is copied to `settings`, because the alert has a label of the same name.
+      # The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
+      # component has its own alert, so only that for `dns_settings` names further settings.
       - alert: PiholeConfigDrift
         expr: >-
           max by (namespace, env, environment, team, pihole, settings, reference) (
@@ -370,10 +377,10 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
-            humanizeDuration }}{{ with printf
-            "ha_cause_info{cause='settings_differ',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
+            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
-            "who" }}{{ end }}
+            "who" }}{{ end }}{{ end }}
           description: >-
             Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
             before you run the sync, or list an intended difference under accept_differences.
@@ -447,7 +454,7 @@ groups:
           summary: >-
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
             humanizeDuration }}{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -607,8 +614,8 @@ groups:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"dns|dns_route"}
-            or ha_look_interval_seconds{service=~"dns|dns_route",exported_scope!="",exported_service=""}
+            ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+            or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
             or pihole_config_drift_items{exported_component!=""}
             or pihole_config_drift_items{exported_reference!=""}
             or pihole_lists{exported_enabled!=""}
@@ -885,7 +892,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: resolves names, but does not block{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -930,7 +937,7 @@ groups:
           summary: >-
             {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
             down{{ end }}{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeApiDead',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -993,7 +1000,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: its DNS engine has failed{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDnsEngineFailed|PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -1123,7 +1130,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ range printf "group by (is, who)
-            (ha_cause_info{service=~'dns|dns_route',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeBlockingUnknown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
@@ -1211,10 +1218,12 @@ groups:
             )
             or (
               group by (namespace, env, environment, team, scope) (
-                last_over_time(ha_cause_level_info{service=~"dns|dns_route",cause_level!="note",exported_service=""}[8m])
+                last_over_time(
+                  ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}[8m]
+                )
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   group by (namespace, env, environment, team, scope, cause_alert) (
-                    ha_cause_level_info{service=~"dns|dns_route",cause_level!="note",exported_service=""}
+                    ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
                     and time() - timestamp(ha_cause_level_info) < 90
                   )
                   or label_replace(
@@ -1228,7 +1237,7 @@ groups:
               )
               and on (namespace, env, environment, team, scope) (
                 group by (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"dns|dns_route",cause_level!="note",exported_service=""}
+                  ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
                   and time() - timestamp(ha_cause_level_info) < 90
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
@@ -1247,21 +1256,25 @@ groups:
             )
             or (
               group by (namespace, env, environment, team, scope) (
-                ha_cause_level_info{service=~"dns|dns_route",cause_level!="note",cause_alert!~"PiholeNeedsAttention|PiholeBlockingOff|PiholeConfigDrift",exported_service=""}
+                ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",cause_alert!~"PiholeNeedsAttention",exported_service=""}
                 and time() - timestamp(ha_cause_level_info) < 90
+                unless (
+                  ha_cause_level_info{service="dns_route",exported_service=""}
+                  and on (namespace, env, environment, team, cause_alert) pihole:active_alerts
+                )
                 unless on (namespace, env, environment, team, scope, cause_alert) pihole:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) pihole:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"dns|dns_route",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                   and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"dns|dns_route",exported_service=""}
+                    ha_service_up{service=~"dns|dns_route|dns_redundancy",exported_service=""}
                     unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"dns|dns_route",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                      ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
-                ha_open_outage_seconds{service=~"dns|dns_route",exported_service=""}
+                ha_open_outage_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
                 < ha_rto_objective_seconds{exported_service=""}
               )
               unless on (namespace, env, environment, team, scope) (
@@ -1289,7 +1302,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
-            (last_over_time(ha_cause_level_info{service=~'dns|dns_route',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
+            (last_over_time(ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
@@ -1340,7 +1353,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_active{exported_service=~"dns|dns_route"} and time() - timestamp(ha_active) < 90,
+              ha_active{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_active) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1349,7 +1362,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_cause_info{exported_service=~"dns|dns_route"} and time() - timestamp(ha_cause_info) < 90,
+              ha_cause_info{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_cause_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1358,7 +1371,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_cause_level_info{exported_service=~"dns|dns_route"} and time() - timestamp(ha_cause_level_info) < 90,
+              ha_cause_level_info{exported_service=~"dns|dns_route|dns_redundancy"}
+              and time() - timestamp(ha_cause_level_info) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1367,7 +1381,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_downtime_ratio{exported_service=~"dns|dns_route"} and time() - timestamp(ha_downtime_ratio) < 90,
+              ha_downtime_ratio{exported_service=~"dns|dns_route|dns_redundancy"}
+              and time() - timestamp(ha_downtime_ratio) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1376,7 +1391,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_failovers_total{exported_service=~"dns|dns_route"} and time() - timestamp(ha_failovers_total) < 90,
+              ha_failovers_total{exported_service=~"dns|dns_route|dns_redundancy"}
+              and time() - timestamp(ha_failovers_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1385,7 +1401,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"dns|dns_route"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1395,7 +1411,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_low_seconds{exported_service=~"dns|dns_route"}
+              ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_last_outage_low_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1405,7 +1421,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"dns|dns_route"}
+              ha_last_outage_start_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1415,7 +1431,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_look_interval_seconds{exported_service=~"dns|dns_route"}
+              ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_look_interval_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1425,7 +1441,8 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_open_outage_seconds{exported_service=~"dns|dns_route"} and time() - timestamp(ha_open_outage_seconds) < 90,
+              ha_open_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+              and time() - timestamp(ha_open_outage_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1434,7 +1451,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_rto_objective_seconds{exported_service=~"dns|dns_route"}
+              ha_rto_objective_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_rto_objective_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1444,7 +1461,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_service_up{exported_service=~"dns|dns_route"} and time() - timestamp(ha_service_up) < 90,
+              ha_service_up{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_service_up) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
           )
@@ -1453,7 +1470,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_since_last_failure_seconds{exported_service=~"dns|dns_route"}
+              ha_since_last_failure_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_since_last_failure_seconds) < 90,
               "service", "$1", "exported_service", "(.+)"
             )
@@ -1463,7 +1480,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_replace(
-              ha_unavailable_seconds_total{exported_service=~"dns|dns_route"}
+              ha_unavailable_seconds_total{exported_service=~"dns|dns_route|dns_redundancy"}
               and time() - timestamp(ha_unavailable_seconds_total) < 90,
               "service", "$1", "exported_service", "(.+)"
             )

@@ -5,19 +5,25 @@ from floors import failing_again, fails_often, needs_attention, often_down
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
 FILE = RuleFile(
-    "pihole.yml", group="pihole", interval="15s", prefix="pihole", component="dns", services="dns|dns_route", about="""
+    "pihole.yml", group="pihole", interval="15s", prefix="pihole", component="dns", services="dns|dns_route|dns_redundancy", about="""
 Alerts on Pi-holes. Load this file only if you run pihole-exporter: without it, PiholeNoExporter fires.
 README.md explains the conventions, and runbooks/ALERT.md what to do.
 
 - `scope` of the shared series is the Pi-hole's name, or "all" for all of them together.
+- The service `dns_redundancy` has only a share of downtime: the times in which two or more Pi-holes were down at once.
 - `site` is always `all`, because clients may query any Pi-hole.
 """)
 # A series that this exporter always has, and no other.
 MARKER = "pihole_drift_objective_seconds"
 
-# The causes that the exporter reports, for the end of a summary.
-CAUSE = '''{{ range printf "group by (is, who) (ha_cause_info{service=~'dns|dns_route',scope='%s'})" $labels.pihole | query
-    }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}'''
+
+def cause(alerts: str, label: str = "pihole", of_reason: bool = False) -> str:
+    """The end of a summary: the causes that name one of these alerts. of_reason: only the one in the label `reason`."""
+    matcher, argument = (",cause=%q", " $labels.reason") if of_reason else ("", "")
+    return f"""{{{{ range printf
+        "group by (is, who) (ha_cause_level_info{{service=~'dns|dns_route',scope=%q,cause_alert=~'{alerts}'{matcher}}})"
+        $labels.{label}{argument} | query }}}}: {{{{ .Labels.is }}}}{{{{ with .Labels.who }}}} ({{{{ . }}}}){{{{ end }}}}{{{{ end }}}}"""
+
 
 RULES: list[Rule] = [
     freshness("pihole"),
@@ -71,7 +77,7 @@ RULES: list[Rule] = [
             unless on (pihole) pihole:state:fresh{state="upstream_dead"} == 1""",
         summary="""
             {{ $labels.pihole }}: does not resolve names{{ range printf "pihole:state:fresh{pihole='%s'} == 1"
-            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + CAUSE,
+            $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown"),
         description="""
             The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver.
             stopped: start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its
@@ -81,13 +87,15 @@ RULES: list[Rule] = [
 
     *failing_again(FILE),
     often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": ""},
-               subject='DNS{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}'),
+               subject="""
+                   {{ if query "ha_cause_level_info{service='dns_redundancy'}" }}Several Pi-holes{{ else }}DNS{{ end
+                   }}{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}"""),
     fails_often(FILE, "pihole", {"PiholesDown|PiholesOftenDown": "", "PiholeDown|PiholeUpstreamDead": "pihole"}),
 
     alert(
         "PiholeUpstreamDead", P2, for_="2m",
         expr='pihole:state:fresh{state="upstream_dead"} == 1',
-        summary="{{ $labels.pihole }}: new names do not resolve" + CAUSE,
+        summary="{{ $labels.pihole }}: new names do not resolve" + cause("PiholeUpstreamDead"),
         description="""
             Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
             "enabled".""",
@@ -99,7 +107,7 @@ RULES: list[Rule] = [
         expr="""
             min by (pihole, reason) (fresh(pihole_degraded{reason!="client_rate_limited"})) == 1
             unless on (pihole) pihole:not_resolving""",
-        summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + CAUSE,
+        summary="{{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }})" + cause("PiholeDegraded", of_reason=True),
         description="""
             The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.""",
         dashboard=HEALTH),
@@ -118,7 +126,8 @@ RULES: list[Rule] = [
               and on (route) label_replace(max by (scope) (fresh(ha_service_up{service="dns_route"})) == 0, "route", "$1", "scope", "(.+)")
               unless on () pihole:service_up:fresh{scope!="all"} == 0,
               "pihole", "$1", "route", "(.+)")""",
-        summary="{{ $labels.pihole }}: resolves names, but does not block" + CAUSE,
+        summary="{{ $labels.pihole }}: resolves names, but does not block"
+        + cause("PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed"),
         description="""
             Blocking is on, but names on its own lists get their real address: the gravity database cannot be read,
             is empty, or was updated and not loaded.""",
@@ -127,8 +136,8 @@ RULES: list[Rule] = [
     alert(
         "PiholeBlockingOff", P2,
         why="""
-            The longest duration that an exporter reports, because a restart resets it. One exporter that sees a blocked
-            name overrules the others.""",
+            The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
+            blocked name overrules the others.""",
         expr="""
             max by (pihole) (
               timestamp(pihole_state_since_timestamp_seconds) - true_time(pihole_state_since_timestamp_seconds)
@@ -152,7 +161,7 @@ RULES: list[Rule] = [
               and on (pihole) pihole:state:fresh{state="ok"} == 1""",
         summary="""
             {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
-            down{{ end }}""" + CAUSE,
+            down{{ end }}""" + cause("PiholeApiDead"),
         description="""
             DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections
             and does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous
@@ -176,7 +185,7 @@ RULES: list[Rule] = [
         "PiholeDnsEngineFailed", P2, for_="5m",
         why="This also fires if another process serves port 53 and blocks.",
         expr='max by (pihole) (pihole_blocking_state{state="failure"}) == 1',
-        summary="{{ $labels.pihole }}: its DNS engine has failed" + CAUSE,
+        summary="{{ $labels.pihole }}: its DNS engine has failed" + cause("PiholeDnsEngineFailed|PiholeDown"),
         description="""
             FTL runs and its API responds, but it does not serve DNS: another process holds port 53, or a line in its
             configuration is wrong. If names still resolve there, that other process resolves them, with lists that are
@@ -217,7 +226,8 @@ RULES: list[Rule] = [
     alert(
         "PiholeConfigDrift", P2,
         why="""
-            The metric's label `component` is copied to `settings`, because the alert has a label of the same name.""",
+            The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
+            component has its own alert, so only that for `dns_settings` names further settings.""",
         expr="""
             max by (pihole, settings, reference) (label_replace(
               timestamp(pihole_config_drift_since_timestamp_seconds)
@@ -225,8 +235,9 @@ RULES: list[Rule] = [
             > on () group_left () max(pihole_drift_objective_seconds)""",
         summary="""
             {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
-            humanizeDuration }}{{ with printf "ha_cause_info{cause='settings_differ',scope=%q}" $labels.pihole | query
-            }}: {{ first . | label "who" }}{{ end }}""",
+            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
+            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+'}" $labels.pihole | query
+            }}: {{ first . | label "who" }}{{ end }}{{ end }}""",
         description="""
             Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
             you run the sync, or list an intended difference under accept_differences.""",
@@ -251,7 +262,7 @@ RULES: list[Rule] = [
         expr="""
             pihole:dns_up:fresh == 1
             unless on (pihole) label_replace(pihole:service_up:fresh, "pihole", "$1", "scope", "(.+)")""",
-        summary="{{ $labels.pihole }}: resolves names, but it is unknown whether it blocks" + CAUSE,
+        summary="{{ $labels.pihole }}: resolves names, but it is unknown whether it blocks" + cause("PiholeBlockingUnknown"),
         description="""
             The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
             Configure the exporter with a name that is on its lists.""",
@@ -280,7 +291,7 @@ RULES: list[Rule] = [
             and on () pihole:dns_up:fresh""",
         summary="""
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
-            humanizeDuration }}""" + CAUSE.replace("$labels.pihole", "$labels.scope"),
+            humanizeDuration }}""" + cause("PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded", "scope"),
         description="""
             The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
             observed.""",
@@ -290,7 +301,9 @@ RULES: list[Rule] = [
 
     exporter_down("Pihole", "pihole", MARKER, "its own site."),
 
-    *needs_attention(FILE, "Pihole", "pihole", self_timed="PiholeBlockingOff|PiholeConfigDrift"),
+    # A route shares the faults of its holder, whose alerts report them.
+    *needs_attention(FILE, "Pihole", "pihole",
+                     excused='ha_cause_level_info{service="dns_route"} and on (cause_alert) pihole:active_alerts'),
 
     *exporter_faults("Pihole", MARKER),
     *certificate_expiring("pihole", MARKER),

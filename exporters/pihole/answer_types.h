@@ -108,6 +108,7 @@ struct ListAnswer {
   std::string status;  // unknown, updated, unchanged, failed_cached, failed_empty
   std::optional<double> update_unix;
   std::optional<double> added_unix = {};
+  std::string address = {};  // For the status page: shortened, and without credentials or a query.
 };
 
 struct VersionAnswer {

@@ -1,6 +1,8 @@
 #include "exporters/pihole/causes.h"
 
+#include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "exporters/pihole/verdict/judge_look.h"
 
@@ -12,8 +14,13 @@ constexpr char kNewAds[] = "may get new ads, trackers and malware.";
 constexpr char kUnaffected[] = "are not affected. Only statistics are missing.";
 constexpr char kFromCache[] = "get only the names that are in its cache.";
 constexpr char kMaybeUnaffected[] = "may not be affected.";
+constexpr char kUnaffectedYet[] = "are not affected yet.";
+constexpr char kCompareOutages[] =
+    "Read FTL.log at the times of the outages on this page. If FTL starts anew each time, look for a crash report or a "
+    "lack of memory. Otherwise check the load of its machine and its network.";
 
 enum Row {
+  kInconclusive,
   kNoAdsListed,
   kAdsUnanswered,
   kAllNamesBlocked,
@@ -61,6 +68,7 @@ enum Row {
   kDnsFails,
   kDnsDead,
   kRouteUnfiltered,
+  kOftenDown,
   kRouteWithoutPihole,
   kRouteStuck,
   kRows,
@@ -68,6 +76,10 @@ enum Row {
 
 // The worst comes last. The fault of one Pi-hole is a defect, because clients use another one.
 const PiholeCause kCauses[] = {
+    {{"inconclusive", "no recent poll has been conclusive",
+      "Read the exporter's log, and check the network and the resources of its own machine.", "PiholeNobodyLooking",
+      FaultLevel::kDefect, "PiholeNeedsAttention"},
+     kMaybeUnaffected},
     {{"no_ads_listed", "it resolves names, but blocks none of the well-known ad domains, which may not be on its lists",
       "In the exporter's configuration, set the query of the probe 'blocked' to a name on its lists.",
       "PiholeBlockingUnknown", FaultLevel::kDefect},
@@ -94,7 +106,7 @@ const PiholeCause kCauses[] = {
      "are served, except for that one."},
     {{"few_sessions_left", "most of its API sessions are in use", "Find the client that logs in again and again.",
       "PiholeSeatsLow", FaultLevel::kDefect},
-     "are not affected."},
+     kUnaffectedYet},
     {{"list_fails", "one of its lists cannot be downloaded",
       "Run pihole -g on that Pi-hole, and replace a list that is gone.", "PiholeListFailing", FaultLevel::kDefect},
      kNewAds},
@@ -129,7 +141,7 @@ const PiholeCause kCauses[] = {
      kUnaffected},
     {{"low_space", "it warns that its disk or its shared memory is nearly full",
       "Free some space, then dismiss the message on its diagnosis page.", "PiholeDegraded", FaultLevel::kDefect},
-     "are not affected yet."},
+     kUnaffectedYet},
     {{"probe_fails", "an optional probe keeps failing",
       "Check whether that name still exists and whether the probe expects the right response.", "PiholeDegraded",
       FaultLevel::kDefect},
@@ -197,9 +209,7 @@ const PiholeCause kCauses[] = {
     {{"upstream_silent", "its upstream does not respond", "Check the upstream, or configure another one.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
-    {{"fails_often", "it fails again and again, with short successes in between",
-      "Check whether pihole-FTL keeps restarting, then its upstreams and the network for packet loss.", "PiholeDown",
-      FaultLevel::kDefect},
+    {{"fails_often", "it fails to resolve names repeatedly", kCompareOutages, "ServiceFailsOften", FaultLevel::kDefect},
      "get frequent errors."},
     {{"blocks_everything", "it blocks well-known names that it used to resolve",
       "Run pihole -q google.com to find the list or regular expression that matches, and disable it.", "PiholeDown",
@@ -242,6 +252,9 @@ const PiholeCause kCauses[] = {
       "Check the Pi-hole that holds it, and whether another resolver responds there.", "PiholeFilteringBroken",
       FaultLevel::kDefect},
      kAds},
+    {{"often_down", "clients are without DNS again and again", kCompareOutages, "PiholesOftenDown",
+      FaultLevel::kOutage},
+     "get frequent errors."},
     {{"route_without_pihole", "this address does not resolve names, and no Pi-hole does", "Repair one of the Pi-holes.",
       "PiholesDown", FaultLevel::kOutage},
      "have no DNS."},
@@ -256,13 +269,12 @@ static_assert(std::size(kCauses) == kRows);
 const Cause kNoDns{"no_dns", "clients have no address at which names resolve", "", "PiholesDown", FaultLevel::kOutage};
 const Cause kSeveralDown{"several_down", "several Pi-holes do not resolve names", "", "PiholesDown",
                          FaultLevel::kDanger};
-const Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "", "PiholeNobodyLooking",
-                             FaultLevel::kDanger};
+const Cause kPaused{"blocking_off", "blocking is disabled, within its objective", "", "", FaultLevel::kNote};
 
 Row OfUnknown(const CauseFacts& f) {
   if (f.degradation.queries_refused) return kQueriesRefused;
   if (f.refuses_us) return kRefusesExporter;
-  if (!f.known.resolve) return kRows;
+  if (!f.known.resolve) return f.was_polled ? kInconclusive : kRows;
   if (f.known.resolve != ProbeOutcome::kPassed) return kAllNamesBlocked;
   return f.known.blocked == ProbeOutcome::kUnlisted ? kNoAdsListed : kAdsUnanswered;
 }
@@ -284,47 +296,28 @@ Row OfUpstream(const CauseFacts& f) {
   }
 }
 
-Row OfDegradation(const Degradation& degradation) {
-  if (degradation.queries_refused) return kQueriesRefused;
-  if (degradation.too_many_queries) return kTooManyQueries;
-  if (degradation.queries_fail) return kQueriesFail;
-  if (degradation.slow) return kSlow;
-  if (!degradation.local_names.empty()) return kLocalNameFails;
-  if (!degradation.ignored_clients.empty()) return kNetworkIgnored;
-  if (degradation.lists_not_loaded) return kListsNotLoaded;
-  if (!degradation.other_names.empty()) return kProbeFails;
-  if (degradation.low_space) return kLowSpace;
-  return degradation.limited_clients.empty() ? kRows : kClientLimited;
-}
-
-Row OfApi(const CauseFacts& f) {
-  if (f.known.api == ApiState::kTimeout) return kApiSilent;
-  return f.api_reached ? kApiClosed : kApiNeverReached;
-}
-
+// Returns kRows if the state is no fault of DNS.
 Row RowOf(const CauseFacts& f) {
   if (!f.state) return OfUnknown(f);
   if (f.blocks_everything) return kBlocksEverything;
-  if (f.intermittent) return kFailsOften;
   switch (*f.state) {
     case PiholeState::kRateLimited:
       return kRouterLimited;
     case PiholeState::kOk:
-      return OfDegradation(f.degradation);
     case PiholeState::kApiDeadDnsAlive:
-      return OfApi(f);
     case PiholeState::kApiDenied:
-      return kApiDenied;
+      return kRows;
     case PiholeState::kFilteringBroken:
       if (f.lists_unreadable) return kListsUnreadable;
       if (f.lists_empty) return kListsEmpty;
       return f.default_group_off ? kGroupOff : kNotBlocking;
     case PiholeState::kBlockingOff:
-      return kSwitchedOff;
+      return f.resolves.IsNo() ? OfUpstream(f) : kSwitchedOff;
     case PiholeState::kUpstreamDead:
       return OfUpstream(f);
     case PiholeState::kDnsDeadApiAlive:
       if (f.never_responded) return kNeverResponded;
+      if (!f.resolves.IsNo() && f.known.blocking == Blocking::kFailure) return kOtherServerResponds;
       return f.degradation.ignored_clients.empty() ? kEngineDead : kIgnoresExporter;
     case PiholeState::kHung:
       return kHung;
@@ -338,36 +331,46 @@ Row RowOf(const CauseFacts& f) {
   return kRows;
 }
 
+Diagnosis OfState(Row row, const CauseFacts& f) {
+  Diagnosis diagnosis{&kCauses[row]};
+  if (f.state == PiholeState::kUpstreamDead) diagnosis.subjects = f.upstreams;
+  if (f.state == PiholeState::kRateLimited) diagnosis.subjects = f.refused_routers;
+  if (row == kSwitchedOff && f.is_paused && f.known.blocked == ProbeOutcome::kNotBlocked)
+    diagnosis.judged_as = &kPaused;
+  // PiholeUpstreamDead reads the state, which remains blocking_off.
+  if (f.state == PiholeState::kBlockingOff && row != kSwitchedOff) diagnosis.judged_as = &kCauses[kDnsFails];
+  return diagnosis;
+}
+
+// The API runs in the same process as DNS. It fails in each crash or freeze, and is polled at other moments.
+bool FailsWithProcess(ApiState api) {
+  using enum ApiState;
+  constexpr ApiState kStates[] = {kUnreachable, kNoConnection, kTimeout, kHttpError, kBadResponse, kSessionRejected};
+  return std::ranges::count(kStates, api) > 0;
+}
+
+std::optional<Diagnosis> OfApi(const CauseFacts& f) {
+  if (!f.known.api || (f.may_have_crashed && FailsWithProcess(*f.known.api))) return std::nullopt;
+  if (f.state == PiholeState::kApiDenied) return Diagnosis{.cause = &kCauses[kApiDenied], .api_error = f.known.api};
+  if (f.state != PiholeState::kApiDeadDnsAlive) return std::nullopt;
+  if (f.known.api == ApiState::kTimeout) return Diagnosis{&kCauses[kApiSilent]};
+  return Diagnosis{&kCauses[f.api_reached ? kApiClosed : kApiNeverReached]};
+}
+
 }  // namespace
 
-constexpr char kCompareOutages[] =
-    "Look for what the outages on this page have in common, and read FTL's log at those times.";
-const Cause kFailsRepeatedly{"fails_repeatedly", "it fails to resolve names repeatedly", kCompareOutages,
-                             "ServiceFailsOften", FaultLevel::kDefect};
-const Cause kDnsOftenDown{"often_down", "clients are without DNS again and again", kCompareOutages, "PiholesOftenDown",
-                          FaultLevel::kOutage};
-
-std::vector<std::string> Degradation::Subjects() const {
-  switch (OfDegradation(*this)) {
-    case kLocalNameFails:
-      return local_names;
-    case kNetworkIgnored:
-      return ignored_clients;
-    case kProbeFails:
-      return other_names;
-    case kClientLimited:
-      return limited_clients;
-    default:
-      return {};
-  }
-}
+const PiholeCause& kFailsRepeatedly = kCauses[kFailsOften];
+const PiholeCause& kDnsOftenDown = kCauses[kOftenDown];
+const Cause kSeveralOftenDown{"several_often_down", "two or more Pi-holes fail at the same time, again and again", "",
+                              "PiholesOftenDown", FaultLevel::kDanger};
+const Cause kOutageUnnoticed{"outage_unnoticed", "the exporter would not notice an outage", "", "PiholeNobodyLooking",
+                             FaultLevel::kDanger};
 
 int PiholeCause::rank() const { return static_cast<int>(this - kCauses); }
 bool PiholeCause::is_known() const { return rank() > kRefusesExporter; }
 
-const PiholeCause* CauseOf(const CauseFacts& facts) {
-  const Row row = RowOf(facts);
-  return row == kRows ? nullptr : &kCauses[row];
+bool PiholeCause::spares_clients() const {
+  return client_impact == kUnaffected || client_impact == kUnaffectedYet || client_impact == kMaybeUnaffected;
 }
 
 const PiholeCause* CauseOf(const std::vector<ProbeOptions>& probes, const std::vector<ProbeSeen>& look) {
@@ -385,18 +388,44 @@ const PiholeCause* CauseOf(const std::vector<ProbeOptions>& probes, const std::v
   } else if (proven.resolve == ProbeOutcome::kPassed && proven.blocked == ProbeOutcome::kPassed) {
     return nullptr;
   }
-  return CauseOf(facts);
+  const Row row = RowOf(facts);
+  return row == kRows ? nullptr : &kCauses[row];
 }
 
-Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep) {
-  if (diagnosis.cause != nullptr && diagnosis.cause->level != FaultLevel::kNote) return diagnosis;
-  if (upkeep.engine_failed) return {&kCauses[kOtherServerResponds]};
-  if (upkeep.api_path_fails) return {&kCauses[kApiPathFails]};
-  if (!upkeep.drift.empty()) return {.cause = &kCauses[kSettingsDiffer], .subjects = upkeep.drift};
-  if (upkeep.lists_old) return {&kCauses[kListsOld]};
-  if (upkeep.list_fails) return {&kCauses[kListFails]};
-  if (upkeep.few_sessions_left) return {&kCauses[kFewSessionsLeft]};
-  return diagnosis;
+std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
+  std::vector<Diagnosis> all;
+  const Row of_state = RowOf(facts);
+  if (of_state != kRows) all.push_back(OfState(of_state, facts));
+  if (facts.resolves.IsNo() || facts.state == PiholeState::kUpstreamDead) return all;
+
+  const auto add_if = [&](bool applies, Row row) {
+    if (applies && row != of_state) all.push_back({&kCauses[row]});
+  };
+  const auto add_for = [&](const std::vector<std::string>& subjects, Row row) {
+    if (!subjects.empty()) all.push_back({.cause = &kCauses[row], .subjects = subjects});
+  };
+  const Degradation& degradation = facts.degradation;
+  const Upkeep& upkeep = facts.upkeep;
+  add_if(facts.lists_unreadable, kListsUnreadable);
+  add_if(degradation.queries_refused, kQueriesRefused);
+  add_if(degradation.too_many_queries, kTooManyQueries);
+  add_if(degradation.queries_fail, kQueriesFail);
+  add_if(degradation.slow, kSlow);
+  add_for(degradation.local_names, kLocalNameFails);
+  add_for(degradation.ignored_clients, kNetworkIgnored);
+  add_if(degradation.lists_not_loaded, kListsNotLoaded);
+  add_for(degradation.other_names, kProbeFails);
+  add_if(degradation.low_space, kLowSpace);
+  if (std::optional<Diagnosis> of_api = OfApi(facts)) all.push_back(std::move(*of_api));
+  add_if(facts.known.blocking == Blocking::kFailure && facts.known.answered, kOtherServerResponds);
+  add_if(upkeep.api_path_fails && facts.state == PiholeState::kOk, kApiPathFails);
+  add_for(upkeep.drift, kSettingsDiffer);
+  add_if(upkeep.lists_old, kListsOld);
+  if (!upkeep.failing_lists.empty())
+    all.push_back({.cause = &kCauses[kListFails], .detail = Joined(upkeep.failing_lists)});
+  add_if(upkeep.few_sessions_left, kFewSessionsLeft);
+  add_for(degradation.limited_clients, kClientLimited);
+  return all;
 }
 
 const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes) {
@@ -407,12 +436,14 @@ const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes) {
   return may_be_down ? &kOutageUnnoticed : nullptr;
 }
 
-Diagnosis DiagnoseRoute(Diagnosis as_pihole, std::optional<PiholeState> state, Tri resolves, bool a_pihole_resolves) {
-  const bool has_own_cause = state == PiholeState::kRateLimited || as_pihole.cause == &kCauses[kFailsOften];
-  if (!state || has_own_cause) return as_pihole;
-  if (resolves.IsNo()) return {&kCauses[a_pihole_resolves ? kRouteStuck : kRouteWithoutPihole]};
-  if (state == PiholeState::kFilteringBroken) return {&kCauses[kRouteUnfiltered]};
-  return {};  // The holder's own polls report what degrades it.
+std::vector<Diagnosis> DiagnoseRoute(std::vector<Diagnosis> as_pihole, std::optional<PiholeState> state, Tri resolves,
+                                     const BehindRoute& piholes) {
+  // The holder's own polls report what degrades it.
+  if (as_pihole.size() > 1) as_pihole.resize(1);
+  if (!state || state == PiholeState::kRateLimited) return as_pihole;
+  if (resolves.IsNo()) return {Diagnosis{&kCauses[piholes.a_pihole_resolves ? kRouteStuck : kRouteWithoutPihole]}};
+  if (state != PiholeState::kFilteringBroken) return {};
+  return {Diagnosis{.cause = &kCauses[kRouteUnfiltered], .judged_as = piholes.unfiltered}};
 }
 
 std::string_view ApiStateWords(ApiState state) {
@@ -449,9 +480,9 @@ std::string_view ApiStateWords(ApiState state) {
 }
 
 std::string Explain(const Diagnosis& diagnosis) {
-  if (diagnosis.cause == nullptr) return "";
   std::string text(diagnosis.cause->is);
   if (diagnosis.api_error) text += ": " + std::string(ApiStateWords(*diagnosis.api_error));
   if (!diagnosis.subjects.empty()) text += " (" + Joined(diagnosis.subjects) + ")";
+  if (!diagnosis.detail.empty()) text += " (" + diagnosis.detail + ")";
   return text;
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/verdict/cause.h"
+#include "common/verdict/tri.h"
 #include "exporters/pihole/state.h"
 
 // Why a Pi-hole is unhealthy or its state is unknown. The status page, the log, ha_cause_info and the alerts share it.
@@ -11,6 +12,7 @@ struct PiholeCause : Cause {
   std::string_view client_impact;  // Completes the sentence "Its clients ...".
   int rank() const;                // Higher is worse.
   bool is_known() const;           // False if the cause only explains why the state is unknown.
+  bool spares_clients() const;     // Whether `client_impact` says that they notice nothing.
 };
 
 // The faults that clients notice although the Pi-hole counts as up.
@@ -30,28 +32,38 @@ struct Degradation {
     const bool probes_fail = queries_fail || slow || !local_names.empty() || !other_names.empty();
     return probes_fail || queries_refused || too_many_queries || !ignored_clients.empty() || lists_not_loaded;
   }
-  // The names or clients that its worst fault concerns.
-  std::vector<std::string> Subjects() const;
+};
+
+// The faults that only the API shows.
+struct Upkeep {
+  bool api_path_fails = false;
+  std::vector<std::string> drift;
+  bool lists_old = false;
+  std::vector<std::string> failing_lists;
+  bool few_sessions_left = false;
 };
 
 struct CauseFacts {
   std::optional<PiholeState> state;
   StateFacts known;
+  Tri resolves;
   ProbeOutcome upstream = ProbeOutcome::kPassed;  // The outcome of the query that only an upstream can answer.
-  bool unsent = false;                            // No query left this host, for lack of a route or an address.
+  std::vector<std::string> upstreams, refused_routers;
+  bool was_polled = false;
+  bool unsent = false;  // No query left this host, for lack of a route or an address.
   bool refuses_us = false;
-  bool never_responded = false;  // Over DNS, so its silence proves nothing.
-  bool api_reached = false;      // The API has responded at least once.
+  bool never_responded = false;   // Over DNS, so its silence proves nothing.
+  bool api_reached = false;       // The API has responded at least once.
+  bool may_have_crashed = false;  // DNS may have failed together with the API.
   bool lists_empty = false, lists_unreadable = false;
   bool default_group_off = false;
-  bool intermittent = false;  // Its failures add up to an outage, whatever the last poll showed.
+  bool is_paused = false;  // Blocking is disabled, but not yet for longer than the objective.
   bool blocks_everything = false;
   Degradation degradation;
+  Upkeep upkeep;
 };
 
-// Null if the Pi-hole is healthy or has not been polled yet.
-const PiholeCause* CauseOf(const CauseFacts& facts);
-// Considers only the responses of one look.
+// Considers only the responses of one look. Null if they show no fault.
 const PiholeCause* CauseOf(const std::vector<ProbeOptions>& probes, const std::vector<ProbeSeen>& look);
 
 // A cause with the details that belong to it.
@@ -59,23 +71,23 @@ struct Diagnosis {
   const PiholeCause* cause = nullptr;
   std::optional<ApiState> api_error = {};  // How the API rejects the exporter.
   std::vector<std::string> subjects = {};  // The upstreams, names, clients or settings that it concerns.
+  const Cause* judged_as = nullptr;        // See Found.
+  std::string detail = {};                 // For the status page only. It never becomes a label.
+
+  const Cause& fault() const { return judged_as != nullptr ? *judged_as : *cause; }
+  bool is_note() const { return fault().level == FaultLevel::kNote; }
   bool operator==(const Diagnosis&) const = default;
 };
 
-// The faults that only the API shows, of a Pi-hole that resolves and blocks.
-struct Upkeep {
-  bool engine_failed = false;
-  bool api_path_fails = false;
-  std::vector<std::string> drift;
-  bool lists_old = false;
-  bool list_fails = false;
-  bool few_sessions_left = false;
-};
-// Returns the worst of these faults, unless the diagnosis has one that clients notice.
-Diagnosis WithUpkeep(Diagnosis diagnosis, const Upkeep& upkeep);
+// Returns all that is wrong with a Pi-hole, so that no fault hides another. The first one explains its state. Of one
+// that does not resolve names, only the reason for that is returned.
+std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts);
 
 // Outages that keep recurring: of one Pi-hole or route, and of the DNS that clients get. See downtime.h.
-extern const Cause kFailsRepeatedly, kDnsOftenDown;
+extern const PiholeCause &kFailsRepeatedly, &kDnsOftenDown;
+// The same for the times in which two or more Pi-holes are down at once.
+extern const Cause kSeveralOftenDown;
+extern const Cause kOutageUnnoticed;
 
 // How many Pi-holes or routes resolve new names.
 struct Resolving {
@@ -84,9 +96,15 @@ struct Resolving {
 // The fault of DNS as a whole, or null. It decides whether the faults of the Pi-holes page.
 const Cause* CauseOfAll(const Resolving& piholes, const Resolving& routes);
 
-// Turns the diagnosis of a shared address, made as if it were a Pi-hole, into one that fits a route.
-Diagnosis DiagnoseRoute(Diagnosis as_pihole, std::optional<PiholeState> state, Tri resolves, bool a_pihole_resolves);
+// What the Pi-holes show that bears on a shared address.
+struct BehindRoute {
+  bool a_pihole_resolves = false;
+  const Cause* unfiltered = nullptr;  // The worst fault for which one of them resolves names and blocks none.
+};
+// Turns the diagnoses of a shared address, made as if it were a Pi-hole, into those that fit a route.
+std::vector<Diagnosis> DiagnoseRoute(std::vector<Diagnosis> as_pihole, std::optional<PiholeState> state, Tri resolves,
+                                     const BehindRoute& piholes);
 
-// Returns a clause such as "its upstream does not answer (10.0.0.1#53)". Empty without a cause.
+// Returns a clause such as "its upstream does not answer (10.0.0.1#53)".
 std::string Explain(const Diagnosis& diagnosis);
 std::string_view ApiStateWords(ApiState state);

@@ -23,6 +23,8 @@ struct DnsLook {
   // Questions for them, and for listed names beside that of the probes; answered or not, as ProbeSeen::sent.
   int chaos_sent = 0;
   int blocked_beside = 0;  // of these, those that were blocked
+  // One query between two polls has passed (eyes/poll_times.h). Only chaos_sent is set then.
+  bool is_spot_check = false;
 };
 
 // One poll of the API. What it could not learn is absent from the snapshot, never old: parts that

@@ -43,9 +43,9 @@ tests:
       - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 1x300}
       - {series: 'pihole_dns_up{pihole="a",instance="y"}', values: 1x300}
       - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: _x250 1x50}
-      - series: 'ha_cause_info{service="dns",scope="a",who="",cause="no_ads_listed",is="blocks none",instance="x"}'
+      - series: 'ha_cause_level_info{service="dns",scope="a",who="",cause_alert="PiholeBlockingUnknown",is="blocks none",instance="x"}'
         values: 1x250 _x50
-      - series: 'ha_cause_info{service="dns",scope="a",who="",cause="no_ads_listed",is="blocks none",instance="y"}'
+      - series: 'ha_cause_level_info{service="dns",scope="a",who="",cause_alert="PiholeBlockingUnknown",is="blocks none",instance="y"}'
         values: 1x250 _x50
       - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x300}
       - {series: 'ha_service_up{service="dns",scope="b",instance="y"}', values: 1x300}
@@ -154,7 +154,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'ha_look_interval_seconds{service="dns",scope="a"}', values: 15x20}
-      - {series: 'ha_cause_level_info{service="dns",scope="a",cause_level="defect",cause_alert="PiholeNeedsAttention"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="a",is="it refuses",cause_level="defect",cause_alert="PiholeNeedsAttention"}', values: 1x20}
       - {series: 'ha_cause_level_info{service="dns",scope="all",cause_level="danger",cause_alert="PiholeNobodyLooking"}', values: _x10 1x10}
     alert_rule_test:
       - {eval_time: 8m, alertname: PiholeNobodyLooking}
@@ -163,4 +163,4 @@ tests:
         exp_alerts:
           - exp_labels: {service: dns, scope: a, severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "a: the state of DNS is unknown, although an exporter polls it every 15s"
+              summary: "a: the state of DNS is unknown, although an exporter polls it every 15s: it refuses"

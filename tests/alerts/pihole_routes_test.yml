@@ -59,7 +59,9 @@ tests:
       - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 0x40}
       - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x40}
       - {series: 'pihole_state{pihole="a",state="rate_limited",instance="x"}', values: 1x40}
-      - series: 'ha_cause_info{service="dns",scope="a",cause="router_rate_limited",is="it refuses the router",instance="x"}'
+      - series: 'ha_cause_level_info{service="dns",scope="a",cause_alert="PiholeDown",is="it refuses the router",instance="x"}'
+        values: 1x40
+      - series: 'ha_cause_level_info{service="dns",scope="a",cause_alert="ServiceFailsOften",is="it is not quoted",instance="x"}'
         values: 1x40
     alert_rule_test:
       - eval_time: 6m
@@ -68,3 +70,35 @@ tests:
           - exp_labels: {pihole: a, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: does not resolve names, rate_limited: it refuses the router"
+
+  - name: "PiholeNeedsAttention: the alert on a holder reports its route, too; a cause of a route alone gets the ticket"
+    interval: 1m
+    input_series:
+      - {series: 'pihole_dns_up{pihole="a",instance="x"}', values: 1x20}
+      - {series: 'ha_service_up{service="dns",scope="a",instance="x"}', values: 0x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="a",cause_level="defect",cause_alert="PiholeFilteringBroken"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns_route",scope="vip",cause_level="defect",cause_alert="PiholeFilteringBroken"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns_route",scope="far",cause_level="defect",cause_alert="PiholeBlockingUnknown"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 14m
+        expr: 'count by (scope) (ALERTS{alertname="PiholeNeedsAttention"})'
+        exp_samples: [{labels: '{scope="far"}', value: 1}]
+      - eval_time: 14m
+        expr: 'count by (pihole) (ALERTS{alertname="PiholeFilteringBroken",alertstate="pending"})'
+        exp_samples: [{labels: '{pihole="a"}', value: 1}]
+
+  - name: "PiholesOftenDown: two of three Pi-holes are often down at once, while clients are served"
+    interval: 1m
+    input_series:
+      - {series: 'ha_downtime_ratio{service="dns",scope="all",instance="x"}', values: 0x9}
+      - {series: 'ha_downtime_ratio{service="dns_redundancy",scope="all",instance="x"}', values: 0.4x9}
+      - {series: 'ha_since_last_failure_seconds{service="dns_redundancy",scope="all",instance="x"}', values: 10x9}
+      - series: 'ha_cause_level_info{service="dns_redundancy",scope="all",instance="x",is="two fail",cause_level="danger",cause_alert="PiholesOftenDown"}'
+        values: 1x9
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: PiholesOftenDown
+        exp_alerts:
+          - exp_labels: {scope: all, severity: critical, priority: P1, component: dns, site: all}
+            exp_annotations:
+              summary: "Several Pi-holes: down for 40% of the last ten minutes; two fail"

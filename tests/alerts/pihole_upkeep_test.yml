@@ -96,13 +96,16 @@ tests:
         expr: 'count by (settings) (ALERTS{alertname="PiholeConfigDrift",alertstate="firing"})'
         exp_samples: [{labels: '{settings="clients"}', value: 1}, {labels: '{settings="lists"}', value: 1}]
 
-  - name: "PiholeConfigDrift: it names the settings; a difference that affects only the forecast is quiet"
+  - name: "PiholeConfigDrift: each alert names only its own settings; a difference that affects only the forecast is quiet"
     interval: 1m
     input_series:
       - {series: 'pihole_drift_objective_seconds{instance="x"}', values: 600x60}
       - series: 'pihole_config_drift_since_timestamp_seconds{pihole="a",component="dns_settings",reference="r",instance="x"}'
         values: 0x20 stale
-      - {series: 'ha_cause_info{service="dns",scope="a",who="dns.revServers",cause="settings_differ"}', values: 1x20 stale}
+      - series: 'pihole_config_drift_since_timestamp_seconds{pihole="a",component="groups",reference="r",instance="x"}'
+        values: 0x20 stale
+      - {series: 'ha_cause_level_info{service="dns",scope="a",who="clients and groups",cause_alert="PiholeConfigDrift"}', values: 1x20 stale}
+      - {series: 'ha_cause_level_info{service="dns",scope="a",who="dns.revServers",cause_alert="PiholeConfigDrift"}', values: 1x20 stale}
       - {series: 'ha_difference_info{service="dns",successor="b",setting="dns.listeningMode",effect="breaking"}', values: 1x60}
     alert_rule_test:
       - {eval_time: 9m, alertname: PiholeConfigDrift}
@@ -112,13 +115,18 @@ tests:
           - exp_labels: {pihole: a, settings: dns_settings, reference: r, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: dns_settings have differed from those of r for 15m 0s: dns.revServers"
+          - exp_labels: {pihole: a, settings: groups, reference: r, severity: warning, priority: P2, component: dns, site: all}
+            exp_annotations:
+              summary: "a: groups have differed from those of r for 15m 0s"
       - {eval_time: 35m, alertname: PiholeConfigDrift}
 
   - name: "PiholeDegraded: it names an ignored client; a limited one is quiet"
     interval: 1m
     input_series:
       - {series: 'pihole_degraded{pihole="a",reason="network_ignored"}', values: 1x10}
-      - {series: 'ha_cause_info{service="dns",scope="a",who="10.0.5.7",is="it has ignored a client"}', values: 1x10}
+      - series: 'ha_cause_level_info{service="dns",scope="a",who="10.0.5.7",cause="network_ignored",is="it has ignored a client",cause_alert="PiholeDegraded"}'
+        values: 1x10
+      - {series: 'ha_cause_level_info{service="dns",scope="a",cause="slow",is="it is not quoted",cause_alert="PiholeDegraded"}', values: 1x10}
       - {series: 'pihole_degraded{pihole="b",reason="client_rate_limited"}', values: 1x10}
     alert_rule_test:
       - eval_time: 10m
@@ -127,3 +135,14 @@ tests:
           - exp_labels: {pihole: a, reason: network_ignored, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
               summary: "a: resolves and blocks, but is degraded (network_ignored): it has ignored a client (10.0.5.7)"
+
+  - name: "PiholeNeedsAttention: it reports overdue drift and disabled blocking if their own alerts stay quiet; a pause is a note"
+    interval: 1m
+    input_series:
+      - {series: 'ha_cause_level_info{service="dns",scope="a",cause_level="defect",cause_alert="PiholeBlockingOff"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="b",cause_level="defect",cause_alert="PiholeConfigDrift"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="dns",scope="c",cause="blocking_off",cause_level="note"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 15m
+        expr: 'count by (scope) (ALERTS{alertname="PiholeNeedsAttention",alertstate="firing"})'
+        exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]

@@ -1,6 +1,5 @@
 """Set-ups of Pi-holes and sites from public incident reports."""
 import json
-import time
 from typing import Any, Sequence
 
 from rig import ROOT
@@ -226,13 +225,19 @@ def dns_healthy_api_behind_proxy(scene: Scene) -> None:
     await_series(scene, "pihole_api_state", state="ok")
 
 
-@setup(pages="PiholesDown", up=0, cause="fails_often", seconds=10)
-def dns_incident_pihole_keeps_restarting(scene: Scene) -> None:
-    """The only Pi-hole crashes and restarts, too briefly each time for an alert. It is judged while it happens to run."""
-    machine = scene.machine("pi1")
-    scene.watch("pihole", {"piholes": [add_blocker(machine)], "probes": DNSMASQ_PROBES, "intervals": {"dns": "10s"}})
-    for _ in range(4):
-        machine.stop("dnsmasq")
-        time.sleep(18)
-        machine.start("dnsmasq")
-        time.sleep(8)
+@setup(warns="PiholeListFailing", up=1, cause="list_fails")
+def dns_incident_list_is_gone(scene: Scene) -> None:
+    """One of the lists no longer exists, and the status page names it."""
+    pihole = Pihole(scene.machine("pi1"))
+    scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS})
+    entry = {"address": "https://lists.example/gone.txt", "enabled": True, "type": "block", "groups": [0], "id": 1, "status": 4}
+    pihole.tell(bodies={"/api/lists": {"lists": [entry]}})
+    until("the list is named", lambda: "lists.example/gone.txt" in scene.exporter.get("/"), 60, pause=1)
+
+
+@setup(warns="PiholeBlockingOff", up=0, cause="blocking_off")
+def dns_incident_blocking_stays_off(scene: Scene) -> None:
+    """Blocking is disabled without a timer, and stays so for longer than its objective."""
+    pihole = Pihole(scene.machine("pi1"))
+    scene.watch("pihole", {"piholes": [pihole.entry()], "intervals": QUICK_POLLS, "objectives": {"blocking_off": "15s"}})
+    pihole.tell(state="blocking-off")

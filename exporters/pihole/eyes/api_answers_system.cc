@@ -93,6 +93,19 @@ std::optional<FtlWarning> WarningIn(JsonView message) {
   return std::nullopt;
 }
 
+// Private lists have their token in the query, or before the host.
+std::string ListAddress(JsonView value) {
+  constexpr std::size_t kMaxAddress = 160;
+  std::string_view address = value.String().value_or("");
+  if (const std::size_t scheme = address.find("://"); scheme != address.npos) address.remove_prefix(scheme + 3);
+  address = address.substr(0, address.find_first_of("?#"));
+  // A path may have an @, too, but a password with a slash makes what precedes the slash look like a port.
+  const bool has_colon = address.find(':') < address.find('/');
+  const std::size_t at = address.substr(0, has_colon ? address.npos : address.find('/')).rfind('@');
+  if (at != address.npos) address.remove_prefix(at + 1);
+  return PercentEncoded(address.substr(0, kMaxAddress), "/:@%+=,[]");
+}
+
 }  // namespace
 
 absl::StatusOr<FtlAnswer> ReadFtl(JsonView answer) {
@@ -131,7 +144,7 @@ absl::StatusOr<std::vector<ListAnswer>> ReadLists(JsonView answer) {
     if (!type || !enabled) continue;
     lists.push_back({std::string(ListType(*type)), *enabled,
                      std::string(ListStatus(entry["status"])), TimeIn(entry["date_updated"]),
-                     TimeIn(entry["date_added"])});
+                     TimeIn(entry["date_added"]), ListAddress(entry["address"])});
   }
   return lists;
 }

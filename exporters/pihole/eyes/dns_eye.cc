@@ -29,6 +29,17 @@ bool UpstreamFails(const std::vector<const ProbeOptions*>& probes, const DnsLook
   });
 }
 
+// The query for a new name is preferred, because it also fails with the upstream. Null if there is no suitable probe.
+const ProbeOptions* ProbeOfSpotChecks(const std::vector<ProbeOptions>& probes) {
+  const ProbeOptions* chosen = nullptr;
+  for (const ProbeOptions& probe : probes) {
+    const bool is_suitable =
+        probe.mandatory && probe.transport == DnsTransport::kUdp && probe.expect != ProbeExpectation::kBlocked;
+    if (is_suitable && (chosen == nullptr || IsUncached(probe))) chosen = &probe;
+  }
+  return chosen;
+}
+
 }  // namespace
 
 DnsEye::DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServer server,
@@ -42,7 +53,8 @@ DnsEye::DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServe
       probes_(probes),
       eye_("dns " + pihole_),
       ask_(std::move(ask)),
-      pace_(probes, interval, counters_interval) {}
+      pace_(probes, interval, counters_interval),
+      times_(interval) {}
 
 std::vector<DnsOutcome> DnsEye::Send(const std::vector<DnsQuery>& queries,
                                      DnsTransport transport, const Deadline& deadline) const {
@@ -132,10 +144,28 @@ DnsEye::Probes DnsEye::AskDue(const Deadline& deadline, Instant now, bool& count
   return due;
 }
 
+bool DnsEye::PassesSpotCheck(const Deadline& deadline, Instant now, DnsLook& look) {
+  const ProbeOptions* probe = ProbeOfSpotChecks(probes_);
+  if (probe == nullptr || pace_.IsHurried(now) || !times_.IsSpotCheckDue(now)) return false;
+  const ProbeSeen seen = Judge(*probe, Send({QueryFor(*probe)}, DnsTransport::kUdp, deadline).at(0));
+  look.chaos_sent += seen.sent;
+  if (seen.outcome != ProbeOutcome::kPassed) return false;
+  times_.PlanSpotCheck(now);
+  look.status = status_;
+  look.is_spot_check = true;
+  return true;
+}
+
+Instant DnsEye::NextLook(Instant begin, Instant end) const {
+  if (pace_.IsHurried(end)) return begin + Pause(end);
+  return times_.next();
+}
+
 DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   DnsLook look;
   listed_ = names_.At(now);
   udp_wait_.BeginLook(now);
+  if (PassesSpotCheck(deadline, now, look)) return look;
   bool counters = false;
   all_counters_ = !api_tells_ || now - all_counted_ >= 10min;
   const Probes asked = AskDue(deadline, now, counters, look);
@@ -156,6 +186,8 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   if (as_before) look.status = status_;
   else status_ = look.status;
   pace_.Looked(look, counters, now);
+  const bool can_spot_check = ProbeOfSpotChecks(probes_) != nullptr && !pace_.refused_us();
+  times_.EndPoll(now, can_spot_check ? ProvenBy(probes_, look.probes).resolve : std::nullopt);
   udp_wait_.EndLook(look, now);
   return look;
 }
@@ -170,5 +202,5 @@ Next DnsEye::Look(const Deadline& due) {
   absl::Status status = look.status;
   const Instant end = Clock::now();
   board_->Post({{eye_, begin, end}, pihole_, std::move(look)});
-  return {std::move(status), begin + Pause(end)};
+  return {std::move(status), NextLook(begin, end)};
 }

@@ -12,6 +12,7 @@
 #include "common/scrape/scrape.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/listed_names.h"
+#include "exporters/pihole/eyes/poll_times.h"
 #include "exporters/pihole/verdict/dns_pace.h"
 #include "exporters/pihole/verdict/verdict.h"
 #include "exporters/pihole/evidence.h"
@@ -67,6 +68,8 @@ class DnsEye : public Collector {
   DnsLook Ask(const Deadline& deadline, Instant now);
   // From the begin of the last look to that of the next, as things stand at `now`.
   Duration Pause(Instant now) const { return pace_.Pause(now); }
+  // When the next look begins: after that pause during a failure, and otherwise as PollTimes says.
+  Instant NextLook(Instant begin, Instant end) const;
 
  private:
   using Probes = std::vector<const ProbeOptions*>;
@@ -78,6 +81,8 @@ class DnsEye : public Collector {
   template <class F>
   static std::vector<Asked> Which(const Probes& probes, DnsLook& look, F&& f);
 
+  // Returns whether a spot check was due and has passed. If it fails, a whole poll must follow to judge that.
+  bool PassesSpotCheck(const Deadline& deadline, Instant now, DnsLook& look);
   // Asks what is due; of one that fails only that question, as long as it ends as before.
   Probes AskDue(const Deadline& deadline, Instant now, bool& counters, DnsLook& look) const;
   // Adds what comes of them, and of the counters, to `look`; says why if nothing is answered.
@@ -132,6 +137,7 @@ class DnsEye : public Collector {
   const std::string eye_;
   const AskFunction ask_;
   DnsPace pace_;
+  PollTimes times_;
   ListedNames names_;
   absl::Status status_;                 // of the last look that asked more than one question
   std::string listed_;                  // the name that this look asks for

@@ -138,7 +138,7 @@ class DnsChecklist {
     std::vector<std::string> uncertain;
     for (auto& pihole : snapshot_.piholes) {
       if (gone_.Has(pihole.name) || (only != nullptr && only != &pihole)) continue;
-      if (pihole.filters && !pihole.degradation.any())
+      if (pihole.filters && !pihole.degradation.any() && !pihole.repeated_outages)
         healthy.push_back(&pihole);
       else if (pihole.filters || !pihole.state)
         uncertain.push_back(pihole.name);

@@ -16,6 +16,10 @@ void ExportDrift(const std::string& pihole, const DriftFacts& drift, const std::
                  Samples& out);
 
 Report StatusReport(const PiholesSnapshot& snapshot);
+// Its first card.
+ReportCard HeadlineCard(const PiholesSnapshot& snapshot);
+// Why the Pi-hole is unhealthy or its state is unknown. Empty if it is healthy.
+std::string WhyOf(const PiholeSnapshot& pihole);
 // The outages, for the status page and the log.
 std::vector<Story> Events(const PiholesSnapshot& snapshot);
 

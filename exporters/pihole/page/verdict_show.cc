@@ -13,13 +13,14 @@ const Metric kState("pihole_state", Type::kStateSet,
                     "pihole", "state");
 const Metric kDnsUp("pihole_dns_up", Type::kGauge,
                     "Whether the Pi-hole resolves names for its clients: the mandatory probes for names that are not "
-                    "blocked pass steadily, and it does not refuse their router. ha_service_up also covers blocking.",
+                    "blocked pass, and it does not refuse their router. ha_service_up also covers blocking.",
                     "pihole");
 const Metric kRouteUp("pihole_route_dns_up", Type::kGauge,
                       "Whether names resolve at this shared address. ha_service_up of dns_route also covers blocking.",
                       "route");
 const Metric kSince("pihole_state_since_timestamp_seconds", Type::kGauge,
-                    "Since when the exporter has seen the Pi-hole in this state.", "pihole");
+                    "Since when the exporter has seen the Pi-hole in this state. Only enabled blocking ends "
+                    "blocking_off.", "pihole");
 const Metric kDegraded("pihole_degraded", Type::kGauge,
                        "Whether the Pi-hole has a fault that is not an outage: queries_fail (some fail while others "
                        "succeed), queries_refused (a recurring rate limit), "
@@ -60,9 +61,20 @@ void ExportDegradation(const PiholeSnapshot& pihole, Samples& out) {
   add("low_space", degradation.low_space);
 }
 
+// PiholeConfigDrift quotes the settings without the components, each of which has an alert of its own.
+std::vector<std::string> SubjectLabels(const Diagnosis& diagnosis) {
+  if (diagnosis.cause->alert != "PiholeConfigDrift") return {Joined(diagnosis.subjects)};
+  std::vector<std::string> components, settings, labels;
+  for (const std::string& name : diagnosis.subjects) (name.find('.') == name.npos ? components : settings).push_back(name);
+  if (!components.empty()) labels.push_back(Joined(components));
+  if (!settings.empty()) labels.push_back(Joined(settings));
+  return labels;
+}
+
 void ExportCause(std::string_view service, const PiholeSnapshot& pihole, Samples& out) {
-  const Diagnosis& diagnosis = pihole.diagnosis;
-  if (diagnosis.cause != nullptr) ShowCauses(service, pihole.name, {{diagnosis.cause, Joined(diagnosis.subjects)}}, out);
+  for (const Diagnosis& diagnosis : pihole.diagnoses)
+    for (const std::string& who : SubjectLabels(diagnosis))
+      ShowCauses(service, pihole.name, {{.cause = diagnosis.cause, .who = who, .judged_as = diagnosis.judged_as}}, out);
 }
 
 void ExportRoute(const RouteSnapshot& route, const PiholesSnapshot& snapshot, Samples& out) {
@@ -81,6 +93,7 @@ void ExportMetrics(const PiholesSnapshot& snapshot, Samples& out) {
   kObjectives.Add(out, {}, snapshot.objectives);
   snapshot.all.Show(now, {}, out);
   if (snapshot.cause != nullptr) ShowCauses("dns", "all", {{snapshot.cause}}, out);
+  ShowDowntime("dns_redundancy", "all", snapshot.several_down, snapshot.several_down_causes, out);
   int known = 0, resolving = 0;
   for (auto& pihole : snapshot.piholes) {
     const std::string& name = pihole.name;

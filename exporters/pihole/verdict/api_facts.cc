@@ -6,6 +6,7 @@
 namespace {
 
 constexpr double kStartJitterSeconds = 2;
+constexpr Duration kToleratedPathFailure = std::chrono::minutes(15);  // As in the rule PiholeApiDead.
 constexpr std::size_t kMaxCodes = 16;  // of HTTP, of a server that is not trusted
 // Why a request has no answer, see ApiClient.
 constexpr ApiState kErrors[] = {ApiState::kUnreachable, ApiState::kNoConnection,
@@ -26,6 +27,8 @@ void ApiFacts::Step(const ApiLook& look, Instant end, const Now& now) {
   snapshot_ = look.snapshot;
   TakeTraffic(look.traffic);
   TakeStart(*snapshot_, now);
+  for (auto& [path, succeeded] : snapshot_->paths)
+    if (succeeded.value && *succeeded.value) succeeded_[path] = end;
   auto& history = snapshot_->history;
   if (!history.value || history.at == history_at_) return;
   history_at_ = history.at;
@@ -72,7 +75,8 @@ bool ApiFacts::ListsAreEmpty(Instant now) const {
 
 bool ApiFacts::ListsAreUnreadable(Instant now) const {
   auto* summary = snapshot_->summary.Fresh(now);
-  return summary != nullptr && summary->gravity_failed;
+  auto* ftl = snapshot_->ftl.Fresh(now);
+  return (summary != nullptr && summary->gravity_failed) || (ftl != nullptr && ftl->gravity_failed);
 }
 
 bool ApiFacts::HasUnloadedList(Instant now) const {
@@ -84,6 +88,20 @@ bool ApiFacts::HasUnloadedList(Instant now) const {
   return lists != nullptr && std::ranges::any_of(*lists, [&](const ListAnswer& list) {
     return list.enabled && (list.status == "unknown" || was_added_since_update(list));
   });
+}
+
+std::vector<std::string> ApiFacts::FailingLists(Instant now) const {
+  std::vector<std::string> addresses;
+  if (const auto* lists = snapshot_->lists.Fresh(now))
+    for (const ListAnswer& list : *lists)
+      if (list.enabled && list.status.starts_with("failed")) addresses.push_back(list.address);
+  return addresses;
+}
+
+bool ApiFacts::KeepsFailing(const std::string& path, Instant now) const {
+  const bool* succeeds = snapshot_->paths.contains(path) ? snapshot_->paths.at(path).Fresh(now) : nullptr;
+  if (succeeds == nullptr || *succeeds) return false;
+  return !succeeded_.contains(path) || now - succeeded_.at(path) >= kToleratedPathFailure;
 }
 
 bool ApiFacts::DefaultGroupIsOff(Instant now) const {

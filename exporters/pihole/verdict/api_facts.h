@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/verdict/seen.h"
 #include "exporters/pihole/evidence.h"
@@ -37,6 +38,10 @@ class ApiFacts {
   bool ListsAreUnreadable(Instant now) const;
   // Whether an enabled list has never been downloaded here. A sync may have copied the status of another Pi-hole.
   bool HasUnloadedList(Instant now) const;
+  // The addresses of the enabled lists whose last download failed.
+  std::vector<std::string> FailingLists(Instant now) const;
+  // Whether requests for this path fail, and none has succeeded for 15 minutes.
+  bool KeepsFailing(const std::string& path, Instant now) const;
   bool DefaultGroupIsOff(Instant now) const;
   bool reached() const;  // it has ever answered
   ApiState last_state() const { return state_.Last() ? *state_.Last() : ApiState::kDisabled; }
@@ -59,4 +64,5 @@ class ApiFacts {
   QueryCounters queries_;
   Instant history_at_ = Instant();  // of the history that was counted last
   ApiTotals totals_;
+  std::map<std::string, Instant> succeeded_;  // When each path last did.
 };

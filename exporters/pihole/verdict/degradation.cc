@@ -45,7 +45,8 @@ void DegradationTracker::Observe(const DnsLook& look, Instant begin, Instant end
       failures = IsFailure(result.outcome) ? failures + 1 : 0;
     }
   }
-  if (!passed && !failed) return;
+  // A Pi-hole that responds to nothing is down, and neither its upstream nor DNSSEC is to blame.
+  if ((!passed && !failed) || std::ranges::none_of(look.probes, &ProbeSeen::answered)) return;
   failure_ratio_.Add({failed ? Result::kFail : Result::kOk, begin, end});
   if (failed) return;
   late_ <<= 1;  // This forgets the oldest look.

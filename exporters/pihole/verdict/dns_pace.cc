@@ -68,7 +68,7 @@ std::vector<const ProbeOptions*> DnsPace::Due(Instant now) const {
   for (auto& probe : probes_) {
     auto asked = asked_.find(probe.name);
     const bool over =
-        asked == asked_.end() || now - asked->second.at >= probe.interval - kEarly;
+        asked == asked_.end() || now - asked->second.at >= probe.interval - kEarly - PollScatter(interval_);
     const bool along = failing && probe.transport == DnsTransport::kUdp;
     if (probe.mandatory || over || along) due.push_back(&probe);
   }
@@ -106,7 +106,7 @@ bool DnsPace::EndsAsBefore(const ProbeSeen& seen) const {
 
 bool DnsPace::CountersDue(Instant now) const {
   const Duration interval = Failing() ? 2 * counters_interval_ : counters_interval_;
-  return counters_interval_ > 0s && answered_ && (!counters_asked_ || now - *counters_asked_ >= interval - kEarly);
+  return counters_interval_ > 0s && answered_ && (!counters_asked_ || now - *counters_asked_ >= interval - kEarly - 2 * PollScatter(interval_));
 }
 
 void DnsPace::Looked(const DnsLook& look, bool counters, Instant begin) {
@@ -131,7 +131,7 @@ void DnsPace::Looked(const DnsLook& look, bool counters, Instant begin) {
 
 // What the minute has left is spread over the rest of it.
 Duration DnsPace::Pause(Instant now) const {
-  if (Hurried(now) == nullptr || refused_us_) return interval_;
+  if (!IsHurried(now)) return interval_;
   if (failures_ == 1) return std::min(interval_, kFirstPause);
   const Instant end = minute_ + 1min;
   int left = most_a_minute_ - sent_;

@@ -34,6 +34,9 @@ Duration SlowestProbe(const std::vector<ProbeOptions>& probes, DnsTransport tran
 // for what was stale, and twice for other listed names.
 Duration DnsLookDeadline(const std::vector<ProbeOptions>& probes);
 
+// How much earlier or later than after `interval` a poll may come (eyes/poll_times.h).
+constexpr Duration PollScatter(Duration interval) { return interval / 10; }
+
 class DnsPace {
  public:
   DnsPace(std::vector<ProbeOptions> probes, Duration interval, Duration counters_interval);
@@ -49,6 +52,7 @@ class DnsPace {
   // Whether the CHAOS counters come along: at their interval, half as often while it fails.
   bool CountersDue(Instant now) const;
   void Looked(const DnsLook& look, bool counters, Instant begin);
+  bool IsHurried(Instant now) const { return Hurried(now) != nullptr && !refused_us_; }
   // From the begin of a look to that of the next.
   Duration Pause(Instant now) const;
 

@@ -58,10 +58,12 @@ struct PiholeSnapshot {
   Service service;
   std::optional<PiholeState> state;
   std::optional<double> state_since_unix_seconds;  // Absent if the state has changed only because evidence expired.
-  Diagnosis diagnosis;
-  std::string error;  // The error of the last poll, if no query was answered.
+  std::vector<Diagnosis> diagnoses;                // See DiagnosesOf().
+  std::optional<Diagnosis> repeated_outages;       // Its service exports this cause.
+  std::string error;                               // The error of the last poll, if no query was answered.
   Tri resolves;
-  bool filters = false;  // It is proven to resolve names and to block ads.
+  bool filters = false;     // It is proven to resolve names and to block ads.
+  bool passes_ads = false;  // It is proven to resolve names, and those of ads, too.
   Degradation degradation;
   bool lists_incomplete = false;       // This becomes a degradation once it has lasted for objectives.drift.
   std::optional<Instant> polled;       // When the last poll over DNS ended.
@@ -91,6 +93,22 @@ struct PiholesSnapshot {
   std::vector<RouteSnapshot> routes = {};
   std::vector<std::string> duplicates = {};  // The Pi-holes that have been seen to be the same server as another one.
   const Cause* cause = nullptr;              // Of DNS as a whole.
+  Downtime several_down = {};                // The times in which two or more of three or more Pi-holes were down.
+  DowntimeCauses several_down_causes = {};   // Empty while clients are often without DNS, which pages for them, too.
+
+  std::vector<const PiholeSnapshot*> RoutesAndPiholes() const {
+    std::vector<const PiholeSnapshot*> each;
+    for (auto& route : routes) each.push_back(&route);
+    for (auto& pihole : piholes) each.push_back(&pihole);
+    return each;
+  }
+
+  // The addresses that clients use: the routes, or without any the Pi-holes.
+  std::vector<const PiholeSnapshot*> FacingClients() const {
+    std::vector<const PiholeSnapshot*> facing = RoutesAndPiholes();
+    if (!routes.empty()) facing.resize(routes.size());
+    return facing;
+  }
 
   const PiholeSnapshot* Find(const std::string& name) const {
     const auto found = std::ranges::find(piholes, name, &PiholeSnapshot::name);

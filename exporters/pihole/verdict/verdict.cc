@@ -3,6 +3,7 @@
 #include "exporters/pihole/verdict/verdict.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "common/endpoint/host_port.h"
@@ -13,6 +14,11 @@ namespace {
 constexpr std::size_t kMaxSid = 256;
 // Pi-holes download the same lists on different days, so their sizes differ by a few per cent.
 constexpr double kCompleteListsRatio = 0.8;
+// PiholesDown pages for this many Pi-holes, even while another one works.
+constexpr std::size_t kSeveral = 2;
+constexpr std::size_t kKeptSeveralDown = 60;  // The most outages that ten minutes hold.
+// It outlasts the pause after a login that a crash has interrupted.
+constexpr Duration kApiRecovery = std::chrono::seconds(90);
 
 ServiceOptions ToServiceOptions(const PiholesOptions& all, const std::string& scope,
                                 const std::string& essence, const std::string& runbook) {
@@ -44,7 +50,8 @@ ServiceOptions OfRoute(const PiholesOptions& all, const std::string& name) {
 }
 ServiceOptions OfAll(const PiholesOptions& all) {
   ServiceOptions any = ToServiceOptions(all, "all", "filtered DNS from any Pi-hole", "PiholesDown");
-  any.downtime_causes = {.often = &kDnsOftenDown};  // Each Pi-hole has its own ticket.
+  // Each Pi-hole has its own ticket, and each route its own page.
+  if (all.routes.empty()) any.downtime_causes = {.often = &kDnsOftenDown};
   return any;
 }
 
@@ -62,6 +69,23 @@ Resolving CountResolving(const auto& snapshots) {
     else ++count.unknown;
   }
   return count;
+}
+
+BehindRoute BehindRouteOf(const std::vector<PiholeSnapshot>& piholes) {
+  BehindRoute behind;
+  for (const PiholeSnapshot& pihole : piholes) {
+    behind.a_pihole_resolves = behind.a_pihole_resolves || pihole.resolves.IsYes();
+    if (!pihole.passes_ads || pihole.diagnoses.empty()) continue;
+    const Cause& fault = pihole.diagnoses.at(0).fault();
+    if (behind.unfiltered == nullptr || fault.level > behind.unfiltered->level) behind.unfiltered = &fault;
+  }
+  return behind;
+}
+
+std::optional<Diagnosis> RepeatedOutagesOf(const Service& service, const Now& now) {
+  const std::optional<Found> found = service.RepeatedOutages(now);
+  if (!found) return std::nullopt;
+  return Diagnosis{.cause = found->cause == &kDnsOftenDown ? &kDnsOftenDown : &kFailsRepeatedly, .detail = found->detail};
 }
 
 }  // namespace
@@ -82,7 +106,6 @@ Piholes::Watched Piholes::Configured(const PiholeOptions& o, bool is_route) {
   watched.dns.Configure(options_.probes, options_.intervals.chaos);
   watched.degradation.Configure(options_.probes, options_.intervals.dns);
   watched.warnings.Configure(options_);
-  watched.failure_window.Configure(options_.intervals.dns);
   watched.upstreams.Keep(o.upstreams);
   watched.api.Configure(o.api.mode != ApiMode::kOff, options_.intervals.fast);
   if (is_route && !watched.route) watched.route.emplace();
@@ -108,7 +131,8 @@ void Piholes::Configure(PiholesOptions options) {
   std::erase_if(seats_, [&](auto& seat) { return !piholes_.count(seat.first); });
   drift_.Keep(eyes, options_.drift);
   all_.Configure(OfAll(options_));
-  all_failure_window_.Configure(options_.intervals.dns);
+  if (piholes_.size() <= kSeveral) several_down_ = {};
+  several_down_.Configure(options_.intervals.dns, FromSeconds(all_.options().patience_seconds));
   sweep_.SetCandidates(routes_.empty() ? eyes : route_eyes);
   ++targets_revision_;
 }
@@ -154,6 +178,9 @@ void Piholes::Step(const PiholeEvidence& e, const Now& now) {
   if (auto* dns = std::get_if<DnsLook>(&e.seen)) {
     Step(e, *dns, *watched, now);
   } else if (auto* api = std::get_if<ApiLook>(&e.seen)) {
+    std::optional<Instant>& failure = watched->unconfirmed_api_failure;
+    if (api->state == ApiState::kOk || watched->polled > failure) failure.reset();
+    if (api->state != ApiState::kOk && watched->api.state(now.at) == ApiState::kOk) failure = e.end;
     watched->api.Step(*api, e.end, now);
     watched->cache.Step(api->snapshot->replies);
     drift_.Step(e.pihole, api->snapshot->config, options_.drift.reference, now);
@@ -210,6 +237,10 @@ DnsLook Piholes::Judged(const DnsLook& look, Watched& watched, const Now& now) {
 
 void Piholes::Step(const PiholeEvidence& e, const DnsLook& seen, Watched& watched,
                    const Now& now) {
+  if (seen.is_spot_check) {
+    watched.dns.CountSent(seen.chaos_sent);
+    return Record(e.pihole, {Result::kVoid, e.begin, e.end}, ResolvingOf(watched, now.at), watched, now);
+  }
   const DnsLook look = Judged(seen, watched, now);
   watched.error = std::string(look.status.message());
   const auto blocking = watched.api.blocking(now.at);
@@ -223,17 +254,43 @@ void Piholes::Step(const PiholeEvidence& e, const DnsLook& seen, Watched& watche
   watched.polled = e.end;
   watched.degradation.Observe(look, e.begin, e.end);
   const Attempt attempt = AsClientsMeetIt({proven, e.begin, e.end}, watched, now);
-  watched.service.Attempted(attempt, now);
+  const auto is_local_error = [](const ProbeSeen& probe) { return probe.outcome == ProbeOutcome::kLocalError; };
+  const bool was_sent = !std::ranges::all_of(look.probes, is_local_error);
+  Record(e.pihole, attempt, was_sent ? ResolvingOf(watched, now.at) : Result::kVoid, watched, now);
   watched.service.Looked(e.end);
-  const bool faces_clients = routes_.empty() || watched.route;
-  if (auto of_all = faces_clients ? sweep_.Add(e.pihole, attempt) : std::nullopt) {
-    of_all->intermittent = all_failure_window_.Merge(*of_all).intermittent && attempt.intermittent;
-    all_.Attempted(*of_all, now);
-    all_.Looked(of_all->end);
-  }
   NoteState(watched, now);
   const auto hurries = [&](auto& item) { return item.second.dns.Hurries(now.at); };
   troubled_ = std::ranges::any_of(piholes_, hurries) || std::ranges::any_of(routes_, hurries);
+}
+
+Result Piholes::ResolvingOf(const Watched& watched, Instant now) const {
+  const Tri resolves = watched.Resolves(now);
+  if (resolves.IsNo() || StateOfWatched(watched, now) == PiholeState::kUpstreamDead) return Result::kFail;
+  return resolves.IsYes() ? Result::kOk : Result::kVoid;
+}
+
+// The others count with their last result. A sweep would miss the outages that end before a Pi-hole which has long been
+// down is polled again.
+Result Piholes::ResolvingOf(const std::map<std::string, Watched>& group, std::size_t count, Result polled,
+                            Instant now) const {
+  if (polled == Result::kVoid) return polled;
+  const auto fails = [&](auto& member) { return ResolvingOf(member.second, now) == Result::kFail; };
+  if (std::cmp_greater_equal(std::ranges::count_if(group, fails), count)) return Result::kFail;
+  return polled == Result::kOk ? polled : Result::kVoid;
+}
+
+void Piholes::Record(const std::string& name, const Attempt& attempt, Result resolving, Watched& watched,
+                     const Now& now) {
+  watched.service.Attempted(attempt, now, resolving);
+  if (!watched.route && piholes_.size() > kSeveral)
+    several_down_.Add({ResolvingOf(piholes_, kSeveral, resolving, now.at), attempt.begin, attempt.end});
+  if (!routes_.empty() && !watched.route) return;
+  const auto& facing = routes_.empty() ? piholes_ : routes_;
+  all_.Attempted({Result::kVoid, attempt.begin, attempt.end}, now, ResolvingOf(facing, facing.size(), resolving, now.at));
+  if (const std::optional<Attempt> of_all = sweep_.Add(name, attempt)) {
+    all_.Attempted(*of_all, now, Result::kVoid);
+    all_.Looked(of_all->end);
+  }
 }
 
 Attempt Piholes::AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& now) {
@@ -242,13 +299,6 @@ Attempt Piholes::AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& n
     const Watched* holder = HolderOf(watched, now.at);
     watched.warnings = holder != nullptr ? holder->warnings : WarningTracker();
   }
-  const Tri resolves = watched.dns.Resolves(now.at);
-  if (attempt.result != Result::kVoid) {
-    const Attempt resolving{resolves.IsNo() ? Result::kFail : Result::kOk, attempt.begin, attempt.end};
-    attempt.intermittent = watched.failure_window.Merge(resolving).intermittent;
-    watched.intermittent = attempt.intermittent && watched.service.open_outage();
-  }
-  if (resolves.IsNo()) watched.failed_state = StateOfWatched(watched, now.at);
   if (watched.warnings.RefusedRouters(now.at).empty()) return attempt;
   attempt.result = Result::kFail;
   // The probes passed until the message was read.
@@ -257,9 +307,7 @@ Attempt Piholes::AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& n
 }
 
 Tri Piholes::Watched::Resolves(Instant now) const {
-  const Tri probes_pass = dns.Resolves(now);
-  if (!warnings.RefusedRouters(now).empty()) return false;
-  return intermittent && probes_pass.IsYes() ? Tri(false) : probes_pass;
+  return warnings.RefusedRouters(now).empty() ? dns.Resolves(now) : Tri(false);
 }
 
 Tri Piholes::HasIncompleteLists(const std::string& pihole, Instant now) const {
@@ -300,68 +348,71 @@ std::optional<PiholeState> Piholes::StateOfWatched(const Watched& watched, Insta
   facts.blocking = watched.api.blocking(now);
   facts.useful = facts.useful && !watched.blocks_everything;  // Its upstream is not to blame.
   if (watched.dns.Resolves(now).IsNo() || !watched.Resolves(now).IsNo()) return StateOf(facts);
-  return watched.warnings.RefusedRouters(now).empty() ? watched.failed_state : PiholeState::kRateLimited;
+  return PiholeState::kRateLimited;
 }
 
-Diagnosis Piholes::Diagnose(const Watched& watched, Instant now) const {
+CauseFacts Piholes::CauseFactsOf(const Watched& watched, const Now& now) const {
+  const Instant at = now.at;
   CauseFacts facts;
-  facts.state = StateOfWatched(watched, now);
-  facts.known = watched.dns.Known(now);
-  facts.known.api = watched.api.state(now);
-  facts.upstream = watched.dns.Upstream(now);
+  facts.state = StateOfWatched(watched, at);
+  facts.known = watched.dns.Known(at);
+  facts.known.api = watched.api.state(at);
+  facts.known.blocking = watched.api.blocking(at);
+  facts.resolves = watched.Resolves(at);
+  facts.upstream = watched.dns.Upstream(at);
+  facts.upstreams = watched.dns.upstreams();
+  facts.refused_routers = watched.warnings.RefusedRouters(at);
+  facts.was_polled = watched.polled.has_value();
   facts.unsent = watched.unsent;
   facts.refuses_us = watched.dns.refuses_us();
-  facts.never_responded = !facts.known.answered && watched.dns.Resolves(now).IsUnknown();
+  facts.never_responded = !facts.known.answered && watched.dns.Resolves(at).IsUnknown();
   facts.api_reached = watched.api.reached();
-  facts.lists_empty = watched.api.ListsAreEmpty(now);
-  facts.lists_unreadable = watched.api.ListsAreUnreadable(now);
-  facts.default_group_off = watched.api.DefaultGroupIsOff(now);
-  facts.degradation = DegradationOf(watched, now);
-  facts.intermittent = watched.intermittent;
+  const Duration state_age = FromSeconds(now.unix_seconds - watched.state_since_unix_seconds);
+  const bool is_recovering = watched.service.RecentDowntime(now).outages > 0 &&
+                             state_age < std::max(kApiRecovery, HoldsFor(options_.intervals.fast));
+  facts.may_have_crashed = is_recovering || watched.unconfirmed_api_failure;
+  facts.lists_empty = watched.api.ListsAreEmpty(at);
+  facts.lists_unreadable = watched.api.ListsAreUnreadable(at);
+  facts.default_group_off = watched.api.DefaultGroupIsOff(at);
+  facts.is_paused = now.unix_seconds - watched.blocking_off_unix_seconds.value_or(now.unix_seconds) <=
+                    options_.objectives.blocking_off_seconds;
+  facts.degradation = DegradationOf(watched, at);
   facts.blocks_everything = watched.blocks_everything;
-  Diagnosis diagnosis{CauseOf(facts)};
-  if (facts.state == PiholeState::kApiDenied) diagnosis.api_error = watched.api.last_state();
-  if (facts.state == PiholeState::kUpstreamDead) diagnosis.subjects = watched.dns.upstreams();
-  if (facts.state == PiholeState::kRateLimited) diagnosis.subjects = watched.warnings.RefusedRouters(now);
-  if (facts.state == PiholeState::kOk) diagnosis.subjects = facts.degradation.Subjects();
-  return diagnosis;
+  return facts;
 }
 
 Upkeep Piholes::UpkeepOf(const std::string& pihole, const ApiFacts& facts, const Now& now) const {
   const ApiSnapshot& api = facts.snapshot();
   const PiholeObjectives& objectives = options_.objectives;
-  const auto fails = [&](const char* path) {
-    const bool* succeeded = api.paths.contains(path) ? api.paths.at(path).Fresh(now.at) : nullptr;
-    return succeeded != nullptr && !*succeeded;
-  };
   Upkeep upkeep;
-  upkeep.engine_failed = facts.blocking(now.at) == Blocking::kFailure;
-  upkeep.api_path_fails = fails("/api/info/messages") || fails("/api/config");
+  upkeep.api_path_fails = facts.KeepsFailing("/api/info/messages", now.at) || facts.KeepsFailing("/api/config", now.at);
   upkeep.drift = drift_.Overdue(pihole, objectives.drift_seconds, now);
   if (const QuerySummary* summary = api.summary.Fresh(now.at); summary != nullptr && summary->gravity_update_unix)
     upkeep.lists_old = now.unix_seconds - *summary->gravity_update_unix > objectives.gravity_age_seconds;
-  if (const auto* lists = api.lists.Fresh(now.at))
-    upkeep.list_fails = std::ranges::any_of(*lists, [](auto& list) { return list.enabled && list.status.starts_with("failed"); });
+  upkeep.failing_lists = facts.FailingLists(now.at);
   if (api.seats.Fresh(now.at) != nullptr && api.seats_max.Fresh(now.at) != nullptr)
     upkeep.few_sessions_left = api.seats.value->valid > *api.seats_max.value * objectives.seats_ratio;
   return upkeep;
 }
 
 PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& watched, const Now& now) const {
-  const std::optional<PiholeState> state = StateOfWatched(watched, now.at);
-  const Tri resolves = watched.Resolves(now.at);
-  const Upkeep upkeep = state == PiholeState::kOk ? UpkeepOf(options.name, watched.api, now) : Upkeep();
+  CauseFacts facts = CauseFactsOf(watched, now);
+  facts.upkeep = UpkeepOf(options.name, watched.api, now);
+  const std::optional<PiholeState> state = facts.state;
+  const Tri resolves = facts.resolves;
   return {
       .name = options.name,
       .dns_server = options.dns,
       .service = watched.service,
       .state = state,
       .state_since_unix_seconds = state == watched.state ? std::optional(watched.state_since_unix_seconds) : std::nullopt,
-      .diagnosis = WithUpkeep(Diagnose(watched, now.at), upkeep),
+      .diagnoses = DiagnosesOf(facts),
+      .repeated_outages = RepeatedOutagesOf(watched.service, now),
       .error = watched.error,
       .resolves = resolves,
-      .filters = resolves.IsYes() && watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed,
-      .degradation = DegradationOf(watched, now.at),
+      .filters = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kPassed,
+      .passes_ads = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kNotBlocked,
+      .degradation = facts.degradation,
       .lists_incomplete = watched.lists_incomplete_since.has_value(),
       .polled = watched.polled,
       .upstreams = watched.upstreams.Upstreams(options.upstreams, now.at),
@@ -375,27 +426,47 @@ PiholesSnapshot Piholes::Snapshot(const Now& now) const {
   PiholesSnapshot snapshot{now, all_, Tri(all_.Summary(now).up), {}, drift_, options_.drift.reference,
                            options_.objectives};
   for (auto& options : options_.piholes) snapshot.piholes.push_back(SnapshotOf(options, piholes_.at(options.name), now));
-  const bool any_resolves = std::ranges::any_of(snapshot.piholes, [](auto& pihole) { return pihole.resolves.IsYes(); });
+  const BehindRoute behind = BehindRouteOf(snapshot.piholes);
   for (auto& options : options_.routes) {
     const Watched& watched = routes_.at(options.name);
     RouteSnapshot route{SnapshotOf(options, watched, now), *watched.route};
-    route.diagnosis = DiagnoseRoute(route.diagnosis, route.state, route.resolves, any_resolves);
+    route.diagnoses = DiagnoseRoute(route.diagnoses, route.state, route.resolves, behind);
     snapshot.routes.push_back(std::move(route));
   }
   const bool has_polled = std::ranges::all_of(snapshot.piholes, [](auto& pihole) { return pihole.polled.has_value(); });
   if (has_polled) snapshot.cause = CauseOfAll(CountResolving(snapshot.piholes), CountResolving(snapshot.routes));
+  const auto is_unknown = [](const PiholeSnapshot* each) { return each->resolves.IsUnknown(); };
+  if (!has_polled && std::ranges::all_of(snapshot.FacingClients(), is_unknown)) snapshot.cause = &kOutageUnnoticed;
+  snapshot.several_down = several_down_.At(now.at);
+  const auto pages = [&](const Service* service) {
+    const std::optional<Found> fault = service->RepeatedOutages(now);
+    return fault && fault->cause == &kDnsOftenDown;
+  };
+  if (std::ranges::none_of(Services(), pages)) snapshot.several_down_causes.often = &kSeveralOftenDown;
   snapshot.duplicates.assign(duplicates_.begin(), duplicates_.end());
   return snapshot;
+}
+
+void Piholes::NoteBlockingOff(Watched& watched, const Now& now) {
+  const bool is_off = watched.state == PiholeState::kBlockingOff;
+  const bool is_on = watched.api.blocking(now.at) == Blocking::kEnabled || watched.dns.Known(now.at).blocked == ProbeOutcome::kPassed;
+  std::optional<double>& since = watched.blocking_off_unix_seconds;
+  if (is_off == since.has_value() || (!is_off && !is_on)) return;
+  since = is_off ? std::optional(now.unix_seconds) : std::nullopt;
+  ++own_saved_revision_;
 }
 
 void Piholes::NoteState(Watched& watched, const Now& now) {
   auto state = StateOfWatched(watched, now.at);
   const bool same = state == watched.state;
   watched.state = state;
-  const Diagnosis diagnosis = state ? Diagnose(watched, now.at) : Diagnosis();
+  NoteBlockingOff(watched, now);
+  if (!same) watched.state_since_unix_seconds = now.unix_seconds;
+  if (state == PiholeState::kBlockingOff) watched.state_since_unix_seconds = *watched.blocking_off_unix_seconds;
+  const std::vector<Diagnosis> all = state ? DiagnosesOf(CauseFactsOf(watched, now)) : std::vector<Diagnosis>();
+  const Diagnosis diagnosis = all.empty() ? Diagnosis() : all.at(0);
   if (same && diagnosis == watched.diagnosis) return;
   watched.diagnosis = diagnosis;
-  if (!same) watched.state_since_unix_seconds = now.unix_seconds;
   if (watched.service.open_outage()) ++own_saved_revision_;  // why it goes on
 }
 
@@ -435,7 +506,7 @@ std::vector<const Service*> Piholes::Services() const {
 }
 
 int Piholes::DetailsRevision() const {
-  int revision = own_saved_revision_ + drift_.saved_revision();
+  int revision = own_saved_revision_ + drift_.saved_revision() + several_down_.revision();
   for (auto& [name, watched] : routes_) revision += watched.route->saved_revision();
   return revision;
 }
@@ -456,6 +527,12 @@ JsonObject Piholes::SaveDetails(const Now& now) const {
   for (auto& [name, watched] : piholes_)
     if (watched.lists_incomplete_since) incomplete.emplace_back(name, now.Unix(*watched.lists_incomplete_since));
   if (!incomplete.empty()) details.emplace_back("lists_incomplete_since", incomplete);
+  JsonObject blocking_off;
+  for (auto& [name, watched] : piholes_)
+    if (watched.blocking_off_unix_seconds) blocking_off.emplace_back(name, *watched.blocking_off_unix_seconds);
+  if (!blocking_off.empty()) details.emplace_back("blocking_off_since", blocking_off);
+  if (several_down_.At(now.at).since_failure_seconds)
+    details.emplace_back("several_down", several_down_.Save(now.at, kKeptSeveralDown));
   return details;
 }
 
@@ -482,7 +559,11 @@ void Piholes::RestoreDetails(JsonView file, const Now& now) {
     const double since = file["lists_incomplete_since"][name].Number().value_or(0);
     const bool has_api = watched.api.state(now.at) != ApiState::kDisabled;
     if (has_api && since > 0 && since <= now.unix_seconds) watched.lists_incomplete_since = now.AtUnix(since);
+    const double off_since = file["blocking_off_since"][name].Number().value_or(0);
+    if (has_api && off_since > 0 && off_since <= now.unix_seconds) watched.blocking_off_unix_seconds = off_since;
   }
+  if (const std::optional<Instant> saved_at = SavedAt(file, now); saved_at && piholes_.size() > kSeveral)
+    several_down_.Restore(file["several_down"], *saved_at);
   std::set<std::string> names;
   for (auto& [name, watched] : piholes_) names.insert(name);
   drift_.Restore(file["drift"], now);

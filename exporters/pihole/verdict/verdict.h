@@ -69,15 +69,15 @@ class Piholes final : public ServiceVerdict {
     std::string error;    // of the last look, if nothing was answered
     std::optional<PiholeState> state;  // at the last step
     double state_since_unix_seconds = 0;
-    Diagnosis diagnosis;  // At the last step. A change is logged.
+    Diagnosis diagnosis;  // Of the state, at the last step. A change is logged.
     DegradationTracker degradation = {};
     UpstreamTraffic upstreams = {};
     std::optional<Instant> polled = {};  // Over DNS.
     WarningTracker warnings = {};
     std::optional<Instant> lists_incomplete_since = {};  // Also before a restart.
-    FailureWindow failure_window = {};            // Of resolving. Blocking that is paused again and again is no fault.
-    std::optional<PiholeState> failed_state = {};  // The last one in which it did not resolve.
-    bool intermittent = false;
+    std::optional<double> blocking_off_unix_seconds = {};  // Since when. Neither an outage nor a restart resets it.
+    // When the API began to fail, until it fails again after a poll over DNS. That poll may have missed a short crash.
+    std::optional<Instant> unconfirmed_api_failure = {};
     std::string address = {};        // Of its DNS server.
     bool has_resolved = false;       // For the exporter, also before a restart.
     bool blocks_everything = false;  // Even the names that it used to resolve.
@@ -89,8 +89,13 @@ class Piholes final : public ServiceVerdict {
   Degradation DegradationOf(const Watched& watched, Instant now) const;
   Upkeep UpkeepOf(const std::string& pihole, const ApiFacts& facts, const Now& now) const;
   Tri HasIncompleteLists(const std::string& pihole, Instant now) const;
-  // Adds what the API and the recent past show to what the probes of a look prove.
+  // Adds what the API shows to what the probes of a look prove.
   Attempt AsClientsMeetIt(Attempt attempt, Watched& watched, const Now& now);
+  // Whether it resolves names, for the share of downtime. Blocking that is paused again and again is no fault.
+  Result ResolvingOf(const Watched& watched, Instant now) const;
+  // The result of a group that fails if `count` of its members do, after a poll of one of them with the result `polled`.
+  Result ResolvingOf(const std::map<std::string, Watched>& group, std::size_t count, Result polled, Instant now) const;
+  void Record(const std::string& name, const Attempt& attempt, Result resolving, Watched& watched, const Now& now);
   PiholeSnapshot SnapshotOf(const PiholeOptions& options, const Watched& watched, const Now& now) const;
   Watched Configured(const PiholeOptions& options, bool is_route);
   void Step(const IdentityLook& look, const Now& now);
@@ -98,7 +103,8 @@ class Piholes final : public ServiceVerdict {
   Watched* Find(const std::string& pihole);
   std::optional<PiholeState> StateOfWatched(const Watched& watched, Instant now) const;
   void Step(const PiholeEvidence& evidence, const DnsLook& look, Watched& watched, const Now& now);
-  Diagnosis Diagnose(const Watched& watched, Instant now) const;
+  CauseFacts CauseFactsOf(const Watched& watched, const Now& now) const;  // Without the upkeep.
+  void NoteBlockingOff(Watched& watched, const Now& now);
   void NoteState(Watched& watched, const Now& now);
   // The look as it counts: our own fault, when no question to any of them leaves this host.
   DnsLook Judged(const DnsLook& look, Watched& watched, const Now& now);
@@ -115,7 +121,7 @@ class Piholes final : public ServiceVerdict {
   std::set<std::string> duplicates_;
   Service all_;
   Sweep sweep_;                               // over all routes, or else all Pi-holes
-  FailureWindow all_failure_window_;
+  DowntimeWindow several_down_;               // Two or more Pi-holes at once.
   DriftFacts drift_;
   std::string installation_;                  // kept over restarts
   bool saved_ = false;                        // installation_ is on its way to the disk

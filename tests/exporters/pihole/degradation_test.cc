@@ -2,7 +2,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cmath>
 #include <functional>
 
 #include "exporters/pihole/eyes/api_answers.h"
@@ -50,7 +49,7 @@ class Simulation {
   }
   std::string Up() const { return Value("ha_service_up{service=\"dns\",scope=\"pi\"}"); }
   std::string Outages() const { return Value("ha_outages_total{service=\"dns\",scope=\"pi\"}"); }
-  std::string Why() const { return Explain(piholes_.Snapshot(NowAt(at_)).piholes[0].diagnosis); }
+  std::string Why() const { return WhyOf(piholes_.Snapshot(NowAt(at_)).piholes[0]); }
 
  private:
   ChaosCounters Counters() {
@@ -255,7 +254,8 @@ class FtlWarnings : public testing::Test {
   // Whether DNS is up, and the cause: "0 router_rate_limited".
   std::string State() const {
     const PiholesSnapshot snapshot = piholes_.Snapshot(NowAt(at_));
-    const PiholeCause* cause = snapshot.piholes.at(0).diagnosis.cause;
+    const std::vector<Diagnosis>& diagnoses = snapshot.piholes.at(0).diagnoses;
+    const PiholeCause* cause = diagnoses.empty() ? nullptr : diagnoses.at(0).cause;
     EXPECT_EQ(snapshot.up, snapshot.piholes.at(0).resolves);
     return (snapshot.up.IsYes() ? "1" : "0") + (cause != nullptr ? " " + std::string(cause->name) : "");
   }
@@ -419,22 +419,6 @@ TEST(PiholeLevels, AnUnknownStatePagesOnlyWhereAFailureWould) {
     const Cause* cause = piholes.Snapshot(NowAt(1)).cause;
     EXPECT_EQ(cause != nullptr ? cause->alert : "", alert) << states;
   }
-}
-
-TEST(IntermittentFailure, OfAPiholeThatKeepsRestartingIsOneOutage) {
-  Piholes piholes(ThreePiholes({"a"}));
-  double at = 0;
-  while (at < 900) {
-    const bool fails = at > 30 && at < 600 && std::fmod(at, 50) < 30;
-    piholes.Step(Dns(at, "a", fails ? Each(ProbeOutcome::kConnectionRefused) : Outcomes()), NowAt(at + 0.1));
-    if (at > 200 && at < 600) {
-      EXPECT_EQ(ValueOf(piholes, at + 0.1, "pihole_dns_up{pihole=\"a\"}"), "0") << at;
-      EXPECT_EQ(ValueOf(piholes, at + 0.1, "ha_service_up{service=\"dns\",scope=\"all\"}"), "0") << at;
-      EXPECT_EQ(Lines(piholes, at + 0.1, "cause=\"fails_often\"").size(), 2u) << at;
-    }
-    at += fails ? 2 : 15;
-  }
-  EXPECT_EQ(ValueOf(piholes, at - 1, "pihole_dns_up{pihole=\"a\"}"), "1");
 }
 
 }  // namespace degradation_test

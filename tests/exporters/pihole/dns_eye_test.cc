@@ -18,8 +18,8 @@ TEST(PiholeDnsEye, AsksEachQuestionOnceWhileAllIsWell) {
   const Instant begin = Clock::now();
   Next next = watch.Look();
   EXPECT_TRUE(next.status.ok()) << next.status;
-  EXPECT_GE(next.at, begin + 15s);
-  EXPECT_LE(next.at, Clock::now() + 15s);
+  EXPECT_GE(next.at, begin + 15s - PollScatter(15s));
+  EXPECT_LE(next.at, Clock::now() + 15s + PollScatter(15s));
   const std::string listed = kWellKnownAds[0];
   for (auto& question : {std::string("google.com A"), listed + " A", listed + " AAAA",
                          std::string("pi.hole A")})
@@ -250,7 +250,7 @@ TEST(PiholeDnsEye, WhoRefusesOnlyUsIsUnknown) {
     const Instant begin = Clock::now();
     for (int i = 0; i < 3; ++i) next = watch.Look();
     EXPECT_NE(next.status.message().find("dns.rateLimit"), std::string::npos) << next.status;
-    EXPECT_GE(next.at, begin + 15s);
+    EXPECT_GE(next.at, begin + 15s - PollScatter(15s));
     EXPECT_EQ(watch.Page().find("\nha_service_up"), std::string::npos) << limited;
     EXPECT_EQ(watch.Page().find("\npihole_dns_up"), std::string::npos) << limited;
     EXPECT_EQ(watch.State(), "") << limited;

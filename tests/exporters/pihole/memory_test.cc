@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "tests/exporters/pihole/agreement.h"
 #include "tests/exporters/pihole/replay.h"
 
 namespace memory_test {
@@ -15,6 +16,7 @@ enum class Fault {
   kSilent,
   kUpstreamDead,
   kNotBlocking,
+  kSwitchedOff,
   kBlocksAll,
   kRefuses,
   kDrifts,
@@ -27,7 +29,7 @@ piholes:
   - {name: a, dns: 10.0.0.2, api: {url: "http://10.0.0.2"}}
   - {name: b, dns: 10.0.0.3, api: {url: "http://10.0.0.3"}}
   - {name: c, dns: 10.0.0.4, api: {url: "http://10.0.0.4"}}
-objectives: {drift: 5m}
+objectives: {drift: 5m, blocking_off: 5m}
 )";
 constexpr int kRoundSeconds = 15, kRounds = 40, kSettlingRounds = 4, kHealthyRounds = 3;
 
@@ -39,6 +41,7 @@ PiholeEvidence DnsDuring(Fault fault, double at, const std::string& name) {
       {Fault::kSilent, Each(kTimeout)},
       {Fault::kUpstreamDead, {{"uncached", kServfail}}},
       {Fault::kNotBlocking, {{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}}},
+      {Fault::kSwitchedOff, {{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}}},
       {Fault::kBlocksAll, {{"resolve", kBlocked}, {"uncached", kBlocked}}}};
   return Dns(at, name, outcomes[fault]);
 }
@@ -46,7 +49,7 @@ PiholeEvidence DnsDuring(Fault fault, double at, const std::string& name) {
 PiholeEvidence ApiDuring(Fault fault, double at, const std::string& name) {
   if (fault == Fault::kStopped) return Api(at, name, ApiState::kUnreachable);
   BlockingAnswer blocking;
-  blocking.blocking = Blocking::kEnabled;
+  blocking.blocking = fault == Fault::kSwitchedOff ? Blocking::kDisabled : Blocking::kEnabled;
   ApiSnapshot api;
   api.blocking = PartAt(at, blocking, 15s);
   api.settings = PartAt(at, PiholeSettings{{"dns.dnssec", fault == Fault::kDrifts ? "true" : "false"}}, 5min);
@@ -80,6 +83,7 @@ std::vector<std::string> SettledVerdict(const History& history, std::mt19937& ra
       Feed(*piholes, poll(round < kHealthyRounds ? Fault::kNone : history.faults.at(name), at, name));
     }
   }
+  EXPECT_EQ(Disagreement(*piholes, at + 1), "");
   std::vector<std::string> verdict = {StatusReport(piholes->Snapshot(NowAt(at + 1))).now.title};
   for (auto& line : Lines(*piholes, at + 1, ""))
     for (auto* series : {"ha_service_up{", "ha_cause_level_info{", "pihole_dns_up{"})

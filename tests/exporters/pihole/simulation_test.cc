@@ -11,6 +11,7 @@
 #include "common/system/errors.h"
 #include "exporters/pihole/eyes/dns_eye.h"
 #include "exporters/pihole/eyes/listed_names.h"
+#include "tests/exporters/pihole/agreement.h"
 #include "tests/exporters/pihole/replay.h"
 #include "tests/support/simulation_stride.h"
 
@@ -262,6 +263,7 @@ struct Reported {
   std::set<std::string> states;  // "" is unknown
   std::set<std::string> up, resolves;
   bool without_reason = false;
+  std::string disagreement;  // The first one between the status page and the causes.
   double most_a_minute = 0;  // questions, while it is not well
 };
 
@@ -273,7 +275,7 @@ Reported Live(const World& world, double patience) {
   DnsEye eye(nullptr, "pi", {}, options.probes, 15s, 60s,
              [&](auto&, auto& queries, auto&, auto transport) { return home.Ask(queries, transport); });
   Reported reported;
-  double next_api = 0, next_page = 0;
+  double next_api = 0, next_page = 0, next_comparison = 0;
   const double from = (world.from_start ? 0 : kChange) + patience;
   for (double at = 0; at < kEnd;) {
     home.now = at;
@@ -285,6 +287,11 @@ Reported Live(const World& world, double patience) {
     DnsLook look = eye.Ask(Deadline::In(0s), At(at));
     const double end = at + 0.002;
     piholes.Step({{"dns pi", At(at), At(end)}, "pi", std::move(look)}, NowAt(end));
+    if (at >= next_comparison && reported.disagreement.empty()) {
+      const bool has_just_changed = at < from && at >= from - patience - 15;
+      next_comparison = has_just_changed ? at + 5 : std::min(at + 200, at < kChange ? kChange : kEnd);
+      reported.disagreement = Disagreement(piholes, end);
+    }
     if (at >= from) {
       const auto state = piholes.state("pi", At(end));
       reported.states.insert(state ? std::string(PiholeStateName(*state)) : "");
@@ -332,6 +339,7 @@ std::string Judge(const World& world) {
   } else {
     law(Any(reported.states, well) || reported.up.count("1"), "it is dead, and is called well");
   }
+  law(!reported.disagreement.empty(), reported.disagreement.c_str());
   law(reported.without_reason, "unknown without a reason");
   law(reported.states.size() > 1, "now this, now that");
   // 27 in calm times; more with the second opinions at its begin. One that works, and does not block, may be asked for

@@ -1,0 +1,220 @@
+// No fault hides another, and each is a fault for just as long as its alert is on its way.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "exporters/pihole/eyes/api_answers.h"
+#include "tests/exporters/pihole/agreement.h"
+#include "tests/support/report.h"
+
+namespace faults_test {
+
+using namespace std::chrono_literals;
+using enum ProbeOutcome;
+using testing::ElementsAre, testing::HasSubstr, testing::IsEmpty, testing::Not, testing::UnorderedElementsAre;
+
+const Outcomes kPassesAds = {{"blocked", kNotBlocked}, {"blocked_aaaa", kNotBlocked}};
+
+// The members describe Pi-hole b. The reference a is healthy, and a route leads to b.
+class PiholeFaults : public testing::Test {
+ protected:
+  void Configure(const std::string& more) {
+    options_ = PiholesFrom(R"(piholes:
+  - {name: a, dns: 10.0.0.2, api: {url: "http://10.0.0.2"}}
+  - {name: b, dns: 10.0.0.3, api: {url: "http://10.0.0.3"}}
+objectives: {drift: 1m}
+)" + more)
+                   .value();
+    piholes_.emplace(options_);
+    Run(30);
+  }
+  void SetUp() override { Configure(""); }
+
+  void Run(double seconds) {
+    for (const double end = at_ + seconds; at_ < end; at_ += 15) {
+      Feed(*piholes_, ApiWith(at_, "a", Responses({})));
+      Feed(*piholes_, Dns(at_, "a"));
+      Feed(*piholes_, api_ == ApiState::kOk ? ApiWith(at_, "b", Responses(b_)) : Api(at_, "b", api_));
+      for (const char* name : {"b", "vip"}) Feed(*piholes_, Dns(at_, name, outcomes_));
+      ASSERT_EQ(Disagreement(*piholes_, at_ + 1), "") << at_;
+    }
+  }
+
+  // Each as "SCOPE CAUSE ALERT". A note has no alert.
+  std::vector<std::string> Causes() const {
+    std::vector<std::string> causes;
+    for (const std::string& line : Lines(*piholes_, at_, "ha_cause_level_info{")) {
+      const auto label = [&](const std::string& name) {
+        const std::size_t begin = line.find("," + name + "=\"") + name.size() + 3;
+        return line.substr(begin, line.find('"', begin) - begin);
+      };
+      const bool is_note = absl::StrContains(line, "cause_level=\"note\"");
+      causes.push_back(label("scope") + " " + label("cause") + (is_note ? "" : " " + label("cause_alert")));
+    }
+    return causes;
+  }
+  ReportCard Card() const { return StatusReport(piholes_->Snapshot(NowAt(at_))).now; }
+
+  struct Contents {
+    Blocking blocking = Blocking::kEnabled;
+    std::vector<ListAnswer> lists = {};
+    std::string dnssec = "false", group = "Default";
+    bool config_is_served = true, gravity_failed = false;
+  };
+  ApiSnapshot Responses(const Contents& contents) const {
+    QuerySummary summary;
+    summary.gravity_failed = contents.gravity_failed;
+    ApiSnapshot api;
+    api.summary = PartAt(at_, summary, 15s);
+    api.blocking = PartAt(at_, BlockingAnswer{contents.blocking, {}}, 15s);
+    api.lists = PartAt(at_, contents.lists, 1min);
+    api.settings = PartAt(at_, PiholeSettings{{"dns.dnssec", contents.dnssec}}, 5min);
+    api.config = PartAt(at_, FingerprintsOf({{"groups", {contents.group}}}), 5min);
+    api.paths["/api/config"] = PartAt(at_, contents.config_is_served, 5min);
+    return api;
+  }
+
+  void DisableBlocking() {
+    b_.blocking = Blocking::kDisabled;
+    outcomes_ = kPassesAds;
+  }
+
+  PiholesOptions options_;
+  std::optional<Piholes> piholes_;
+  double at_ = 0;
+  Outcomes outcomes_;
+  ApiState api_ = ApiState::kOk;
+  Contents b_;
+};
+
+TEST_F(PiholeFaults, ARejectedPasswordHidesNoFailedQueries) {
+  api_ = ApiState::kAuthFailed;
+  for (int i = 0; i < 6; ++i) {
+    outcomes_ = {{"uncached", kServfail}};
+    Run(15);
+    outcomes_ = {};
+    Run(60);
+  }
+  EXPECT_THAT(Causes(), testing::IsSupersetOf({"b queries_fail PiholeDegraded", "b api_denied PiholeApiDenied"}));
+  EXPECT_THAT(TextOf(Card()), Not(HasSubstr("not affected")));
+}
+
+TEST_F(PiholeFaults, TheApiIsBlamedOnlyIfItStaysDownAfterAFreeze) {
+  api_ = ApiState::kTimeout;
+  outcomes_ = Each(kTimeout);
+  Run(30);
+  outcomes_ = {};
+  Run(60);
+  EXPECT_THAT(Causes(), IsEmpty());
+  Run(45);
+  EXPECT_THAT(Causes(), ElementsAre("b api_silent PiholeApiDead"));
+  EXPECT_THAT(Card().lead, testing::StartsWith("In the last 10 min, b did not resolve names for 3"));
+  Run(600);
+  EXPECT_THAT(Card().lead, HasSubstr("not affected"));
+}
+
+TEST_F(PiholeFaults, DisabledBlockingIsANoteUntilTheObjectiveHasPassed) {
+  Configure("routes: {vip: 10.0.0.53}");
+  DisableBlocking();
+  Run(840);
+  EXPECT_THAT(Causes(), UnorderedElementsAre("b blocking_off", "vip route_not_blocking"));
+  EXPECT_EQ(Card().title, "DNS is up, but nothing is blocked");
+  EXPECT_THAT(TextOf(Card()), HasSubstr("b: blocking is disabled."));
+  Run(90);
+  EXPECT_THAT(Causes(),
+              UnorderedElementsAre("b blocking_off PiholeBlockingOff", "vip route_not_blocking PiholeBlockingOff"));
+}
+
+TEST_F(PiholeFaults, OnlyEnabledBlockingRestartsTheObjective) {
+  const std::string since = R"(pihole_state_since_timestamp_seconds{pihole="b"})";
+  DisableBlocking();
+  Run(600);
+  const std::string disabled_at = ValueOf(*piholes_, at_, since);
+  outcomes_ = Each(kConnectionRefused);
+  Run(30);
+  const std::string saved = piholes_->Save(NowAt(at_));
+  ASSERT_TRUE(piholes_.emplace(options_).Restore(saved, NowAt(at_)).ok());
+  DisableBlocking();
+  Run(330);
+  EXPECT_THAT(Causes(), ElementsAre("b blocking_off PiholeBlockingOff"));
+  EXPECT_EQ(ValueOf(*piholes_, at_, since), disabled_at) << "the alert reads it";
+  b_ = {};
+  outcomes_ = {};
+  Run(15);
+  DisableBlocking();
+  Run(30);
+  EXPECT_THAT(Causes(), ElementsAre("b blocking_off"));
+}
+
+TEST_F(PiholeFaults, APauseHidesNoOtherFault) {
+  DisableBlocking();
+  b_.lists = {{"block", true, "failed_cached", {}}};
+  Run(30);
+  EXPECT_THAT(Causes(), UnorderedElementsAre("b blocking_off", "b list_fails PiholeListFailing"));
+  outcomes_["uncached"] = kServfail;
+  Run(30);
+  EXPECT_THAT(Causes(), ElementsAre("b upstream_fails PiholeDown"));
+}
+
+TEST_F(PiholeFaults, ThePageNamesADeadListWithoutItsSecrets) {
+  const auto json = Json::Parse(R"({"lists": [
+      {"type": "block", "enabled": true, "status": 4, "address": "https://me:se/cret@lists.example/gone.txt?key=secret"},
+      {"type": "block", "enabled": true, "status": 3, "address": "https://cdn.example/ads@latest/\u001b<b>"},
+      {"type": "block", "enabled": false, "status": 4, "address": "https://disabled.example/"},
+      {"type": "block", "enabled": true, "status": 1, "address": "https://healthy.example/"}]})");
+  b_.lists = ReadLists(json->view()).value();
+  Run(15);
+  EXPECT_EQ(RowOf(Card(), "b"),
+            "One of its lists cannot be downloaded (lists.example/gone.txt and cdn.example/ads@latest/%1B%3Cb%3E).");
+  EXPECT_THAT(Lines(*piholes_, at_, ".example"), IsEmpty()) << "an address is no label";
+}
+
+TEST_F(PiholeFaults, DifferingSettingsAndComponentsAreExportedApart) {
+  b_.dnssec = "true";
+  b_.group = "children";
+  Run(45);
+  EXPECT_THAT(Causes(), IsEmpty()) << "the next sync may still come";
+  Run(45);
+  EXPECT_THAT(Lines(*piholes_, at_, "ha_cause_info{"),
+              UnorderedElementsAre(HasSubstr("who=\"groups\""), HasSubstr("who=\"dns.dnssec\"")));
+  EXPECT_EQ(RowOf(Card(), "b"), "It differs from the reference (groups and dns.dnssec).");
+}
+
+TEST_F(PiholeFaults, AFailingPathCountsAfterFifteenMinutesAsInItsRule) {
+  b_.config_is_served = false;
+  Run(840);
+  EXPECT_THAT(Causes(), IsEmpty());
+  Run(60);
+  EXPECT_THAT(Causes(), ElementsAre("b api_path_fails PiholeApiDead"));
+}
+
+TEST_F(PiholeFaults, UnreadableListsCountWhileCachedNamesAreStillBlocked) {
+  b_.gravity_failed = true;
+  Run(15);
+  EXPECT_THAT(Causes(), ElementsAre("b lists_unreadable PiholeGravityUnreadable"));
+}
+
+TEST_F(PiholeFaults, AnotherResolverOnItsPortIsNoOutage) {
+  b_.blocking = Blocking::kFailure;
+  outcomes_ = kPassesAds;
+  Run(30);
+  EXPECT_THAT(Causes(), ElementsAre("b other_server_responds PiholeDnsEngineFailed"));
+}
+
+TEST_F(PiholeFaults, APiholeWithoutConclusivePollsHasACause) {
+  outcomes_ = Each(kLocalError);
+  Run(1200);
+  EXPECT_THAT(Causes(), ElementsAre("b inconclusive PiholeNeedsAttention"));
+}
+
+TEST_F(PiholeFaults, APiholeThatKeepsFailingIsNoSafeSuccessor) {
+  for (int i = 0; i < 6; ++i) {
+    outcomes_ = Each(kConnectionRefused);
+    Run(30);
+    outcomes_ = {};
+    Run(30);
+  }
+  EXPECT_THAT(Causes(), ElementsAre("b fails_often ServiceFailsOften"));
+  EXPECT_EQ(OutcomeWithout(piholes_->Snapshot(NowAt(at_)), "a"), "unknown pihole_remains");
+}
+
+}  // namespace faults_test
