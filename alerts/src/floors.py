@@ -13,8 +13,7 @@ EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOve
 LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
 
 
-def _unreported_faults(file: RuleFile, name: str, label: str, services: str, self_timed: str, by_name: bool,
-                       excused: str) -> list[Rule]:
+def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_name: bool, excused: str) -> list[Rule]:
     ours = f'component="{file.component}",alertname!="{name}"'
     active = record(
         f"{file.prefix}:active_alerts",
@@ -24,7 +23,7 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, sel
               ALERTS{{{ours}}} unless ignoring (alertstate) changes(ALERTS_FOR_STATE{{{ours}}}[8m]) > 0
               or ALERTS{{{ours},alertstate="firing"}},
               "scope", "$1", "{label}", "(.+)"), "cause_alert", "$1", "alertname", "(.+)"))""")
-    exempt = "|".join(filter(None, (name, self_timed, TUNED_ALERTS)))
+    exempt = f"{name}|{TUNED_ALERTS}"
     blind = f'ha_cause_level_info{{service=~"{services}",cause_alert=~".+(NobodyLooking|NotMonitored)"}}'
     unreported = define(
         f"{file.prefix}:unreported_faults",
@@ -50,12 +49,12 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, sel
 
 
 def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = "", never_covered: str = "", *,
-                    more_services: str = "", self_timed: str = "", by_name: bool = False, excused: str = "") -> list[Rule]:
+                    more_services: str = "", by_name: bool = False, excused: str = "") -> list[Rule]:
     """The exporter's one ticket for the faults that no other alert reports.
 
     label: what its other alerts call the scope. covered_by: alerts with that label that may report the same fault.
     never_covered: a pattern for the causes that have nothing to do with those alerts. more_services: further values of the
-    causes' label `service`. self_timed: alerts that wait for an objective in their condition, and so are never pending.
+    causes' label `service`.
     by_name: the label of a cause's own alert need not be the cause's scope. excused: the causes that need no alert now."""
     name = f"{begin}NeedsAttention"
     services = "|".join(filter(None, (file.services, more_services)))
@@ -82,7 +81,7 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
             {firing(f'alertname=~"{covered_by}"')}
             unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
             unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
-    return [alternating, *_unreported_faults(file, name, label, services, self_timed, by_name, excused), alert(
+    return [alternating, *_unreported_faults(file, name, label, services, by_name, excused), alert(
         name, P2, for_="10m",
         expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
         summary=f"""

@@ -59,6 +59,7 @@ INHIBITIONS = [
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"(Site|MonthBudget).+", priority=~"P1|P2", ' + OURS),
     Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"', 'alertname=~"SiteOftenDown|SiteRequestsFail"', (),
                "A site fails whenever its database or Redis does."),
+    Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
     Inhibition('alertname="SiteOftenDown"', 'alertname="SiteRequestsFail"'),
     Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresSplitBrain|RedisSplitBrain|PiholesDown"',
                'alertname=~"(Postgres|Redis|Pihole).+", priority=~"P1|P2"', ("component", "pg_cluster", "master_name"),

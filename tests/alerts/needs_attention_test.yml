@@ -307,11 +307,3 @@ tests:
         values: 1x30
     alert_rule_test:
       - {eval_time: 13m, alertname: PostgresNeedsAttention}
-
-  - name: "PiholeNeedsAttention: not while blocking is off within its objective"
-    interval: 1m
-    input_series:
-      - series: 'ha_cause_level_info{service="dns",scope="a",who="n1",is="it is odd",cause_level="defect",cause_alert="PiholeBlockingOff",instance="x"}'
-        values: 1x30
-    alert_rule_test:
-      - {eval_time: 13m, alertname: PiholeNeedsAttention}

@@ -21,7 +21,6 @@ ALERTS_BEYOND_THE_STATUS = {
 P0_WITHOUT_OUTAGE = {"SiteDown": "It lasts until the failed site is back, although another site serves the clients."}
 # Set-ups in which a property does not hold.
 AGREEMENT_EXCEPTIONS: dict[str, str] = {
-    "dns-blocking-off": "PiholeBlockingOff waits for its objective in its condition, so it is never pending.",
     "redis-retired": "The status warns that no master is left, which was intended.",
 }
 RESTART_EXCEPTIONS: dict[str, str] = {
@@ -29,7 +28,6 @@ RESTART_EXCEPTIONS: dict[str, str] = {
                      "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
                      "pg-advice-hung-last-member"),
                     "Only a session from before the fault still works. Without it, the exporter pages that it is blind."),
-    "dns-incident-pihole-keeps-restarting": "The crashes are over when that exporter returns.",
     "pg-upgraded": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
     "redis-often-down": "The outages are over when that exporter returns.",
@@ -37,7 +35,6 @@ RESTART_EXCEPTIONS: dict[str, str] = {
 }
 ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for their role's only session."}
 FIRST_START_EXCEPTIONS: dict[str, str] = {
-    "dns-incident-pihole-keeps-restarting": "The crashes are over when that exporter starts.",
     "kubernetes-zalando": "Neither Patroni nor DNS lists the failed member any more, and no number of members is configured.",
     "redis-older-snapshot": "The servers keep no sign of the lost writes.",
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",

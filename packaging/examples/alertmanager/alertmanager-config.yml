@@ -120,6 +120,11 @@ spec:
         - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
+        - {name: alertname, matchType: "=", value: "PiholesOftenDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "PiholeNeedsAttention|PiholeDegraded"}
+      equal: ["namespace", "env", "environment", "team"]
+    - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteOftenDown"}
       targetMatch:
         - {name: alertname, matchType: "=", value: "SiteRequestsFail"}
