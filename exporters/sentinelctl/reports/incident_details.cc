@@ -59,10 +59,12 @@ absl::Status AddAlerts(const Prometheus& prometheus, const std::vector<Outage>& 
   return absl::OkStatus();
 }
 
-// Outages that are minutes apart are separate incidents, but their alert begins only once.
+// Outages that are minutes apart are separate incidents, but their alert begins only once. Those of a single site
+// have the alerts of its other faults.
 absl::Status AddRepetition(const Prometheus& prometheus, Incident& incident) {
-  const auto firing = AlertsFiringAt(prometheus, incident.Begin(), incident.reported,
-                                     absl::StrFormat(R"(alertname=~"%s")", kRepeatedOutageAlerts));
+  const auto firing =
+      AlertsFiringAt(prometheus, incident.Begin(), incident.reported,
+                     absl::StrFormat(R"(alertname=~"%s|SiteRequestsFail|SiteStandbyNotReady")", kRepeatedOutageAlerts));
   if (!firing.ok()) return firing.status();
   for (const Alert& alert : *firing) {
     const bool is_listed = std::ranges::count(incident.alerts, alert.labels, &Alert::labels) > 0;
@@ -71,11 +73,6 @@ absl::Status AddRepetition(const Prometheus& prometheus, Incident& incident) {
   }
   MergeDuplicateAlerts(incident.repetition);
   return absl::OkStatus();
-}
-
-// Selects the causes that say no more than that outages keep recurring.
-std::string RepetitionCauses() {
-  return absl::StrFormat(R"(ha_cause_level_info{cause_alert=~"%s"})", kRepeatedOutageAlerts);
 }
 
 // This alert keeps firing for minutes after a promotion or an automatic failover. To follow it then would create a
@@ -122,11 +119,12 @@ std::string CausesQuery(const Outage& outage, int seconds) {
   };
   std::string of_application = during(R"(ha_cause_level_info{cause_alert="PostgresClientsBlocked"})");
   if (outage.service == "postgres_clients") return of_application;
-  // Findings about failover candidates and about the ports are consequences, not causes.
+  // Findings about failover candidates, about the ports and about repetition are consequences, not causes.
   constexpr char kCauses[] =
       R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
-      R"(successor_unknown|etcd_not_watched|former_leader_site|.+_port_astray"})";
-  std::string unrelated = of_application + " or " + during(RepetitionCauses());
+      R"(successor_unknown|etcd_not_watched|former_leader_site|often_down|.+_port_astray"})";
+  const std::string repetitions = absl::StrFormat(R"(ha_cause_level_info{cause_alert=~"%s"})", kRepeatedOutageAlerts);
+  std::string unrelated = of_application + " or " + during(repetitions);
   // The cause of a change without an outage is a note.
   if (outage.was_down) unrelated += " or " + during(R"(ha_cause_level_info{cause_level="note"})");
   return absl::StrFormat("%s unless ignoring (cause_level, cause_alert) (%s)", during(kCauses), unrelated);
@@ -157,7 +155,7 @@ absl::Status AddUnaffected(const Prometheus& prometheus, Incident& incident) {
   for (const Series& series : *up) names.insert(ServiceName(series.Label("service"), series.Label("scope")));
   // An outage between two scrapes leaves no trace in ha_service_up.
   for (const Outage& outage : incident.outages) names.erase(outage.Name());
-  const auto failing = QueryDuring(prometheus, incident, "max_over_time(" + RepetitionCauses() + "%s)");
+  const auto failing = QueryDuring(prometheus, incident, "max_over_time(ha_recent_outages%s) > 1");
   if (!failing.ok()) return failing.status();
   for (const Series& series : *failing) names.erase(ServiceName(series.Label("service"), series.Label("scope")));
   // An application that was not blocked may still have lacked its leader.

@@ -185,7 +185,7 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
                      PeriodText(page.begin, page.end, page.ongoing) + ", " + RoundedInWords(page.end - page.begin) +
                      "."});
   for (const Alert& alert : incident.repetition)
-    lines.push_back({"Outages were recurring before this one: alert " + AlertName(alert) + " already fired."});
+    lines.push_back({"The failures began earlier: alert " + AlertName(alert) + " was already firing."});
   std::set<std::string> part_names;
   std::set<std::string> lost_names;
   for (const Outage& outage : parts) {
