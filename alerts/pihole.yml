@@ -827,8 +827,8 @@ groups:
   - name: pihole-slow
     interval: 1m
     rules:
-      # Only an exporter with access to the API knows that blocking was switched off. A state counts if every exporter that
-      # sees the Pi-hole reports it.
+      # An optional probe that is not blocked changes only the state. Only an exporter with access to the API knows that
+      # blocking was switched off. A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeFilteringBroken
         expr: >-
           (
@@ -875,6 +875,13 @@ groups:
                 ) == 0
               ),
               "pihole", "$1", "route", "(.+)"
+            )
+            or (
+              max by (namespace, env, environment, team, pihole) (
+                min by (namespace, env, environment, team, pihole, state) (
+                  pihole_state{state="filtering_broken"} and time() - timestamp(pihole_state{state="filtering_broken"}) < 90
+                )
+              ) == 1
             )
           )
           unless on (namespace, env, environment, team, pihole) (

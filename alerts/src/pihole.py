@@ -114,6 +114,7 @@ RULES: list[Rule] = [
 
     alert(
         "PiholeFilteringBroken", P2, for_="15m",
+        why="An optional probe that is not blocked changes only the state.",
         expr="""
             pihole:dns_up:fresh == 1
             and on (pihole) label_replace(
@@ -125,7 +126,8 @@ RULES: list[Rule] = [
               max by (route) (fresh(pihole_route_dns_up)) == 1
               and on (route) label_replace(max by (scope) (fresh(ha_service_up{service="dns_route"})) == 0, "route", "$1", "scope", "(.+)")
               unless on () pihole:service_up:fresh{scope!="all"} == 0,
-              "pihole", "$1", "route", "(.+)")""",
+              "pihole", "$1", "route", "(.+)")
+            or max by (pihole) (pihole:state:fresh{state="filtering_broken"}) == 1""",
         summary="{{ $labels.pihole }}: resolves names, but does not block"
         + cause("PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed"),
         description="""

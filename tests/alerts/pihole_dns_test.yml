@@ -139,7 +139,7 @@ tests:
         values: 0x70 1x40
       - series: 'ha_service_up{service="dns",scope="a",instance="y"}'
         values: 0x70 1x40
-      - {series: 'pihole_state{pihole="a",state="filtering_broken",instance="x"}', values: 1x110}
+      - {series: 'pihole_state{pihole="a",state="filtering_broken",instance="x"}', values: 1x70 0x40}
       - {series: 'pihole_state{pihole="a",state="blocking_off",instance="x"}', values: 0x110}
       - {series: 'pihole_dns_up{pihole="b",instance="x"}', values: 1x110}
       - {series: 'ha_service_up{service="dns",scope="b",instance="x"}', values: 0x110}

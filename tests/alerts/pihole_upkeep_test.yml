@@ -146,3 +146,15 @@ tests:
       - eval_time: 15m
         expr: 'count by (scope) (ALERTS{alertname="PiholeNeedsAttention",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}, {labels: '{scope="b"}', value: 1}]
+
+  - name: "PiholeFilteringBroken: only an optional probe of a is not blocked; b is healthy"
+    interval: 1m
+    input_series:
+      - {series: 'pihole_state{pihole="a",state="filtering_broken"}', values: 1x20}
+      - {series: 'ha_service_up{service="dns",scope="a"}', values: 1x20}
+      - {series: 'pihole_state{pihole="b",state="filtering_broken"}', values: 0x20}
+      - {series: 'pihole_state{pihole="b",state="ok"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count by (pihole) (ALERTS{alertname="PiholeFilteringBroken",alertstate="firing"})'
+        exp_samples: [{labels: '{pihole="a"}', value: 1}]
