@@ -190,6 +190,48 @@ const Cause kAmbiguousIdentity{
     "Remove the servers of other clusters from members, or restore access to Patroni or to a standby.",
     "PostgresNobodyLooking", FaultLevel::kDanger};
 
+constexpr char kDataLost[] = "PostgresDataLost";
+constexpr char kKeepPreviousData[] =
+    "Check which volume is mounted as its data directory, and call the data's owner. Leave the previous volume, the "
+    "standbys and the backups as they are: one of them may be the last copy.";
+const Cause kNewCluster{"new_cluster", "has a new system identifier, so it is not the database that it was",
+                        kKeepPreviousData, kDataLost, FaultLevel::kDanger};
+const Cause kOlderCopy{"older_data", "came back with older data than it had", kKeepPreviousData, kDataLost,
+                       FaultLevel::kDanger};
+const Cause kUpgradeRunning{"upgrade_running", "has a new major version, and its data has yet to arrive", "", kDataLost,
+                            FaultLevel::kNote};
+const Cause kUpgradeEmpty{"empty_upgrade", "has a new major version, but the data has not arrived", kKeepPreviousData,
+                          kDataLost, FaultLevel::kDanger};
+constexpr char kCheckData[] =
+    "Ask the data's owner whether anything is missing, and keep the backups until then. If nothing is, set the key "
+    "accept_data_loss.";
+const Cause kUpgradeUnproven{"upgrade_unverified",
+                             "has a new major version, and its size does not show that all data has arrived "
+                             "(accept_data_loss settles this)",
+                             kCheckData,
+                             kDataLost,
+                             FaultLevel::kDefect,
+                             kTicket};
+const Cause kCollapsed{"size_collapsed",    "has lost nearly all of its size (accept_data_loss settles this)",
+                       kCheckData,          kDataLost,
+                       FaultLevel::kDefect, kTicket};
+const Cause kChecksumFailures{"checksum_failures",
+                              "has read damaged pages, whose checksums are wrong",
+                              "Read in its log which files are damaged, check its disk, and keep the older backups.",
+                              kDataLost,
+                              FaultLevel::kDefect,
+                              kTicket};
+const Cause kRoleGone{"role_gone",
+                      "came back without the exporter's login, so the data is probably gone with that role",
+                      kKeepPreviousData, kDataLost, FaultLevel::kDanger};
+const Cause kRoleMayBeGone{
+    "denied", "rejects the exporter's login, which has worked before, so that role may be gone with the data",
+    "Unless its password or pg_hba.conf has changed, check at once whether the server still has the application's "
+    "data.",
+    "PostgresNobodyLooking", FaultLevel::kDanger};
+const Cause kNoResult{"no_result", "no recent poll shows whether a member accepts writes", "", "PostgresNobodyLooking",
+                      FaultLevel::kDanger};
+
 constexpr char kNotMonitored[] = "PostgresSiteNotMonitored";
 const Cause kSharedAddresses{"site_not_monitored", "its Patroni announces the same addresses as that of another site",
                              "Give each server a postgresql.connect_address and a restapi.connect_address that both "
@@ -250,6 +292,8 @@ const Cause kPoolExhausted{
     "pool_exhausted", "clients wait in PgBouncer for a server connection",
     "Find out what holds the connections of that pool, and whether PgBouncer is paused or cannot log in.",
     "PostgresClientsBlocked", FaultLevel::kOutage};
+const Cause kStillBlocked{"still_blocked", "clients were blocked when the exporter stopped, and may still be", "",
+                          "PostgresClientsBlocked", FaultLevel::kOutage};
 const Cause kSlowLockQueue{"lock_queue", "sessions wait for their turn at a lock", "", "PostgresClientsBlocked",
                            FaultLevel::kNote};
 const Cause kSlowPool{"pool_exhausted", "clients wait for their turn in PgBouncer", "", "PostgresClientsBlocked",
@@ -362,20 +406,27 @@ const Cause kReplayPausedUnverified{"data_old", kReplayPaused.is, kCheckPause, "
 const Cause kReplayPausedSafelyUnverified{"replay_paused",          kReplayPausedSafely.is, kCheckPause,
                                           "PostgresReplicationLag", FaultLevel::kDefect,    kTicket};
 
+namespace {
+
+Cause StoppedReplay(std::string_view is) {
+  return {"data_old", is,
+          "Raise each of these settings there to the leader's value, and then restart that standby. It cannot "
+          "continue without a restart.",
+          "PostgresReplicationLag", FaultLevel::kDanger};
+}
+
+const std::array kStoppedByLimit = {
+    StoppedReplay("its replay has stopped, because max_connections is lower than on the leader"),
+    StoppedReplay("its replay has stopped, because max_worker_processes is lower than on the leader"),
+    StoppedReplay("its replay has stopped, because max_wal_senders is lower than on the leader"),
+    StoppedReplay("its replay has stopped, because max_prepared_transactions is lower than on the leader"),
+    StoppedReplay("its replay has stopped, because max_locks_per_transaction is lower than on the leader"),
+};
+
+}  // namespace
+
 const Cause& OfLowerLimit(std::size_t index) {
-  const auto stopped = [](std::string_view is) {
-    return Cause{"data_old", is,
-                 "Raise each of these settings there to the leader's value, and then restart that standby. It cannot "
-                 "continue without a restart.",
-                 "PostgresReplicationLag", FaultLevel::kDanger};
-  };
-  static const std::array causes = {
-      stopped("its replay has stopped, because max_connections is lower than on the leader"),
-      stopped("its replay has stopped, because max_worker_processes is lower than on the leader"),
-      stopped("its replay has stopped, because max_wal_senders is lower than on the leader"),
-      stopped("its replay has stopped, because max_prepared_transactions is lower than on the leader"),
-      stopped("its replay has stopped, because max_locks_per_transaction is lower than on the leader")};
-  return index < causes.size() ? causes[index] : kLowerLimits;
+  return index < kStoppedByLimit.size() ? kStoppedByLimit[index] : kLowerLimits;
 }
 
 const Cause kFedFromArchive{"data_old", "it lags because it is fed from an archive", "", "PostgresReplicationLag",
@@ -508,102 +559,105 @@ const Cause kClientsOftenFail{"clients_often_fail", "clients wait or fail again 
 const Cause kClientsSometimesFail{"clients_sometimes_fail", "clients wait or fail now and then", kCompareOutages,
                                   "ServiceFailsOften", FaultLevel::kDefect};
 
-const Cause* Of(Answer answer) {
-  static const Cause refused{
-      "refused",
-      "refuses connections: PostgreSQL is stopped, does not listen there, or is behind a firewall",
-      "",
-      "",
-      FaultLevel::kDefect,
-      "PostgresStandbyMissing"};
-  static const Cause silent{"silent", "does not respond in time", "",
-                            "",       FaultLevel::kDefect,        "PostgresStandbyMissing"};
-  static const Cause unreachable{
-      "unreachable", "cannot be reached from the exporter", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
-  static const Cause starting{"starting",
-                              "accepts no connections: it is starting or stopping, or hot_standby is off",
-                              "",
-                              "",
-                              FaultLevel::kDefect,
-                              "PostgresStandbyMissing"};
-  static const Cause full{"full",
-                          "has reached max_connections",
-                          "End idle sessions, as the runbook describes.",
-                          "PostgresConnectionsNearLimit",
+namespace {
+
+const Cause kPollRefused{"refused",
+                         "refuses connections: PostgreSQL is stopped, does not listen there, or is behind a firewall",
+                         "",
+                         "",
+                         FaultLevel::kDefect,
+                         "PostgresStandbyMissing"};
+const Cause kPollSilent{"silent", "does not respond in time", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
+const Cause kPollUnreachable{
+    "unreachable", "cannot be reached from the exporter", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
+const Cause kPollStarting{"starting",
+                          "accepts no connections: it is starting or stopping, or hot_standby is off",
+                          "",
+                          "",
                           FaultLevel::kDefect,
                           "PostgresStandbyMissing"};
-  static const Cause failing{"failing",
-                             "cannot start a session: it lacks disk space or memory, or its files are damaged",
-                             "Read its log. Free memory or disk space there, but delete nothing in the data directory.",
-                             "",
-                             FaultLevel::kDefect,
-                             "PostgresStandbyMissing"};
-  static const Cause denied{"denied",
-                            "rejects the exporter's login",
-                            "Correct the exporter's user, password or certificates, or its entry in pg_hba.conf. If "
-                            "these have not changed, check whether other clients can connect.",
+const Cause kPollFull{"full",
+                      "has reached max_connections",
+                      "End idle sessions, as the runbook describes.",
+                      "PostgresConnectionsNearLimit",
+                      FaultLevel::kDefect,
+                      "PostgresStandbyMissing"};
+const Cause kPollFailing{"failing",
+                         "cannot start a session: it lacks disk space or memory, or its files are damaged",
+                         "Read its log. Free memory or disk space there, but delete nothing in the data directory.",
+                         "",
+                         FaultLevel::kDefect,
+                         "PostgresStandbyMissing"};
+const Cause kPollDenied{"denied",
+                        "rejects the exporter's login",
+                        "Correct the exporter's user, password or certificates, or its entry in pg_hba.conf. If "
+                        "these have not changed, check whether other clients can connect.",
+                        "PostgresNobodyLooking",
+                        FaultLevel::kDefect,
+                        "PostgresStandbyMissing"};
+const Cause kPollDistrusted{"denied",
+                            "the exporter no longer trusts its TLS certificate, or it offers no TLS",
+                            "Check its certificate. If it has a new CA on purpose, add that to sslrootcert.",
                             "PostgresNobodyLooking",
                             FaultLevel::kDefect,
                             "PostgresStandbyMissing"};
-  static const Cause distrusted{"denied",
-                                "the exporter no longer trusts its TLS certificate, or it offers no TLS",
-                                "Check its certificate. If it has a new CA on purpose, add that to sslrootcert.",
-                                "PostgresNobodyLooking",
-                                FaultLevel::kDefect,
-                                "PostgresStandbyMissing"};
-  static const Cause expired{"new_sessions",      kCertificateExpired.is,  kCertificateExpired.do_now, "",
-                             FaultLevel::kDefect, "PostgresStandbyMissing"};
-  static const Cause limited{"limited",
-                             "has no connection left for the exporter's user",
-                             "Raise the connection limit of the exporter's role or database.",
-                             "PostgresNobodyLooking",
-                             FaultLevel::kDefect,
-                             "PostgresStandbyMissing"};
-  static const Cause broken{"broken",
-                            "returns a response that the exporter does not understand",
+const Cause kPollExpired{"new_sessions",      kCertificateExpired.is,  kCertificateExpired.do_now, "",
+                         FaultLevel::kDefect, "PostgresStandbyMissing"};
+const Cause kPollLimited{"limited",
+                         "has no connection left for the exporter's user",
+                         "Raise the connection limit of the exporter's role or database.",
+                         "PostgresNobodyLooking",
+                         FaultLevel::kDefect,
+                         "PostgresStandbyMissing"};
+const Cause kPollBroken{"broken",
+                        "returns a response that the exporter does not understand",
+                        "",
+                        "PostgresNobodyLooking",
+                        FaultLevel::kDefect,
+                        "PostgresStandbyMissing"};
+const Cause kPollImpossible{"exporter",
+                            "the exporter lacks the file descriptors, memory or address that it needs to "
+                            "poll it",
                             "",
                             "PostgresNobodyLooking",
                             FaultLevel::kDefect,
                             "PostgresStandbyMissing"};
-  static const Cause ours{"exporter",
-                          "the exporter lacks the file descriptors, memory or address that it needs to "
-                          "poll it",
-                          "",
-                          "PostgresNobodyLooking",
-                          FaultLevel::kDefect,
-                          "PostgresStandbyMissing"};
+
+}  // namespace
+
+const Cause* Of(Answer answer) {
   switch (answer) {
     case Answer::kAnswered:
       return nullptr;
     case Answer::kRefused:
-      return &refused;
+      return &kPollRefused;
     case Answer::kTimeout:
     case Answer::kNoHandshake:
-      return &silent;
+      return &kPollSilent;
     case Answer::kUnreachable:
     case Answer::kNoWay:
     case Answer::kNoNetwork:
-      return &unreachable;
+      return &kPollUnreachable;
     case Answer::kStarting:
-      return &starting;
+      return &kPollStarting;
     case Answer::kFull:
-      return &full;
+      return &kPollFull;
     case Answer::kFailing:
-      return &failing;
+      return &kPollFailing;
     case Answer::kBadCertificate:
-      return &expired;
+      return &kPollExpired;
     case Answer::kDenied:
-      return &denied;
+      return &kPollDenied;
     case Answer::kDistrusted:
-      return &distrusted;
+      return &kPollDistrusted;
     case Answer::kLimited:
-      return &limited;
+      return &kPollLimited;
     case Answer::kBroken:
-      return &broken;
+      return &kPollBroken;
     case Answer::kLocalError:
       break;
   }
-  return &ours;
+  return &kPollImpossible;
 }
 
 }  // namespace cause

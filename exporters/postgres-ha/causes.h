@@ -43,6 +43,14 @@ extern const Cause kManagerCanPromote, kManagerOverdue;
 // Members with another system identifier.
 extern const Cause kForeign, kAmbiguousIdentity;
 
+// The leader lacks data that the cluster had: see MissingData. Or pages of it are damaged.
+extern const Cause kNewCluster, kOlderCopy, kUpgradeRunning, kUpgradeEmpty, kUpgradeUnproven, kCollapsed,
+    kChecksumFailures;
+// The leader rejects a login that has worked: see LostLogin.
+extern const Cause kRoleGone, kRoleMayBeGone;
+// Nothing else explains why the state is unknown.
+extern const Cause kNoResult;
+
 // Why the servers of a configured site are not polled.
 extern const Cause kSharedAddresses, kSiteWithoutMember, kSiteUndiscovered;
 
@@ -57,6 +65,8 @@ extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails,
 extern const Cause kLockQueue, kPoolExhausted, kTlsDistrusted, kApplicationCannotConnect, kApplicationRejected,
     kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted, kApplicationLockedOut,
     kOnlyReservedLeft;
+// Clients were blocked when the exporter stopped, and it has yet to see how they fare now.
+extern const Cause kStillBlocked;
 // The variants of kLockQueue and kPoolExhausted for a queue that has moved within the last minute.
 extern const Cause kSlowLockQueue, kSlowPool;
 // Why the write port fails.

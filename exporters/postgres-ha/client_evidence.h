@@ -44,7 +44,7 @@ struct LoginBarrier {
   Reason reason;
 };
 
-// What the statistics of a scrape say about the health of a server.
+// What the statistics of a server say about its health.
 struct ServerHealth {
   struct Slot {
     std::string name;
@@ -67,6 +67,7 @@ struct ServerHealth {
   // By the server's clock.
   std::optional<double> archived_unix_seconds = {};
   std::optional<double> oldest_transaction_unix_seconds = {};
+  std::optional<double> checksum_failure_unix_seconds = {};  // The last one.
 };
 
 // One poll of a PgBouncer's administration console.

@@ -113,9 +113,13 @@ struct DataSetOptions {
   std::vector<std::string> anchors;   // host:port that answer as long as our own network works
   std::optional<ApplicationOptions> application;
   std::vector<std::string> table_databases;  // whose tables /probe describes; "*": all
+  double loss_accepted_unix_seconds = 0;     // Data that was found missing until then is no fault.
 
   const SiteOptions* Site(const std::string& site) const;  // Null if there is none of this name.
 };
+
+// A time as the key accept_data_loss takes it: "2026-03-01T12:00:00Z".
+std::string AcceptanceText(double unix_seconds);
 
 // The host and port of a URL, and the URL with an address in place of its host.
 HostPort EndpointOf(const std::string& url);

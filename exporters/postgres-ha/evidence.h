@@ -33,6 +33,14 @@ struct CommitWaiters {
   double retry_interval_seconds = 5;   // wal_retrieve_retry_interval
 };
 
+// How much data a server holds.
+struct DataSize {
+  double bytes = 0;  // Beyond the catalogs, in the databases that the exporter's role may measure.
+  int databases = 0;
+  bool is_complete = true;  // Otherwise the measurement failed or took too long, and both are lower bounds.
+  bool operator==(const DataSize&) const = default;
+};
+
 // One look at a member by SQL.
 struct SqlLook {
   Answer answer = Answer::kTimeout;
@@ -73,7 +81,8 @@ struct SqlLook {
   bool pooler_lacks_server = false;         // `error` is that of PgBouncer's own login to its server
   std::string client_address = {};          // from which the server sees the session come
   std::optional<Activity> activity = {};    // asked every two seconds
-  std::optional<ServerHealth> health = {};  // asked at a scrape
+  std::optional<ServerHealth> health = {};  // asked at a scrape, and at least every 30 s
+  std::optional<DataSize> size = {};        // a primary's, see SizeSurvey
   // For a member that was found behind a name: the address that was dialled, and what the server calls itself.
   std::string address = {}, own_name = {};
   bool responded_late = false;  // The response to an earlier poll, which had timed out, has come.

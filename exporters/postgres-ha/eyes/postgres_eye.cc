@@ -17,7 +17,10 @@ constexpr Statement kListen = {"listen", "listen sentinel_heartbeat"};
 // Servers before version 14 do not count their sessions.
 constexpr Statement kLogins = {"logins", "select sum(pg_stat_get_db_sessions(oid)) from pg_catalog.pg_database"};
 
-constexpr Duration kWaitsInterval = 1s, kActivityInterval = 2s;
+constexpr Duration kWaitsInterval = 1s, kActivityInterval = 2s, kDetailsInterval = 30s;
+
+constexpr Statement kChecksums = {
+    "checksums", "select extract(epoch from max(checksum_last_failure)) from pg_catalog.pg_stat_database"};
 
 // Managers give each server its name as the application_name with which it replicates, and a promoted server keeps
 // it. cluster_name is usually the same on all. The rest of the setting may hold a password, and stays on the server.
@@ -75,7 +78,8 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       patience_(patience),
       address_(options.server_name.empty() ? "" : options.host),
       shutdown_test_(options),
-      session_(std::move(options)) {}
+      session_(std::move(options)),
+      survey_(std::min<Duration>(patience / 3, 1s)) {}
 
 Next PostgresEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
@@ -118,6 +122,7 @@ Next PostgresEye::Look(const Deadline& due) {
   look.heartbeats = HeartbeatsTold(session_.connection());
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
+  if (responded) ReadWhatIsDue(look, deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
@@ -170,27 +175,57 @@ void PostgresEye::RenewSharedSession(Instant now) {
   renew_at_ = now + renew_after_;
 }
 
-absl::Status PostgresEye::Collect(const Deadline& deadline, Samples& out) {
-  // Details are asked of a session that is there. To open one is the look's business.
-  if (!session_.connection().open()) return absl::UnavailableError("no session");
-  const bool standby = standby_;
+// The page is to say how it is at that moment, so this is a look, too. One that is not answered
+// proves nothing: it may have had less time than a look has, and a look follows at once.
+absl::StatusOr<PostgresEye::Responses> PostgresEye::PollBetween(
+    const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
+    const std::function<void(const Responses&, SqlLook&)>& read) {
   const Deadline patience(std::min(deadline.at(), Clock::now() + patience_));
-  // The page is to say how it is at the scrape, so this is a look, too. One that is not answered
-  // proves nothing: it may have had less time than a look has, and a look follows at once.
   const Instant begin = board_->Begin(eye_, patience);
   SqlLook look;
-  auto statements = DetailStatements(standby);
-  if (!standby) statements.push_back({LoginBarriersStatement()});
-  auto answers = session_.SeeAnd(statements, patience, look);
+  auto answers = session_.SeeAnd(more, patience, look);
   if (answers.ok()) {
     standby_ = look.in_recovery;
-    look.health = ReadHealth(*answers, standby);
-    if (!standby) look.health->barriers = ReadLoginBarriers(answers->back());
+    read(*answers, look);
   }
   look.address = address_;
   look.own_name = own_name_;
   look.heartbeats = HeartbeatsTold(session_.connection());
   if (!IsTimeout(look.answer))
     board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
+  return answers;
+}
+
+absl::StatusOr<PostgresEye::Responses> PostgresEye::ReadDetails(bool standby, const Deadline& deadline) {
+  details_due_ = Clock::now() + kDetailsInterval;
+  auto statements = DetailStatements(standby);
+  if (!standby) statements.push_back({LoginBarriersStatement()});
+  statements.push_back({kChecksums});
+  return PollBetween(statements, deadline, [&](const Responses& answers, SqlLook& look) {
+    look.health = ReadHealth(answers, standby);
+    if (!standby) look.health->barriers = ReadLoginBarriers(answers.at(answers.size() - 2));
+    if (auto& checksums = answers.back(); checksums.ok() && checksums->rows.size() == 1)
+      look.health->checksum_failure_unix_seconds = ToNumber(checksums->rows[0].at(0));
+  });
+}
+
+// The status page must find the same faults whether or not anything scrapes the exporter.
+void PostgresEye::ReadWhatIsDue(const SqlLook& look, const Deadline& deadline) {
+  const Instant now = Clock::now();
+  if (look.answer != Answer::kAnswered || !session_.connection().open()) return;
+  if (deadline.at() - now < patience_ / 2) return;  // This poll was slow, so the next one tries again.
+  if (now >= details_due_) return ReadDetails(standby_, deadline).IgnoreError();
+  if (standby_ || !survey_.IsDue(ServerOf(look), now)) return;
+  const auto answers = PollBetween({survey_.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
+    if (ServerOf(measured) == ServerOf(look)) measured.size = survey_.Record(sizes.back(), Clock::now());
+  });
+  if (!answers.ok()) survey_.Record(answers.status(), Clock::now());
+}
+
+absl::Status PostgresEye::Collect(const Deadline& deadline, Samples& out) {
+  // Details are asked of a session that is there. To open one is the look's business.
+  if (!session_.connection().open()) return absl::UnavailableError("no session");
+  const bool standby = standby_;
+  const auto answers = ReadDetails(standby, deadline);
   return answers.ok() ? ShowDetails(*answers, standby, out) : answers.status();
 }

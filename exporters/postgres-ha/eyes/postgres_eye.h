@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -6,10 +7,11 @@
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/session.h"
+#include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
 // The eye on one PostgreSQL server: one kept connection, looked through every 250 ms with one
-// prepared statement, and asked for details at a scrape, with such a look, in one round trip.
+// prepared statement, and asked for details at a scrape, with such a look, in one round trip. Without scrapes, it asks for them by itself.
 class PostgresEye : public Collector {
  public:
   // Looks come every `interval`, and faster when the board says so. A collection takes no longer than
@@ -20,6 +22,11 @@ class PostgresEye : public Collector {
   Next Look(const Deadline& due) override;
 
  private:
+  using Responses = std::vector<absl::StatusOr<Rows>>;
+  absl::StatusOr<Responses> PollBetween(const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
+                                        const std::function<void(const Responses&, SqlLook&)>& read);
+  absl::StatusOr<Responses> ReadDetails(bool standby, const Deadline& deadline);
+  void ReadWhatIsDue(const SqlLook& look, const Deadline& deadline);
   void RenewSharedSession(Instant now);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
@@ -32,10 +39,11 @@ class PostgresEye : public Collector {
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();
   bool has_other_roles_ = false;
   Session session_;
+  SizeSurvey survey_;
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
   bool distrusted_ = false;  // It is read after a poll, because the wait for the board is no part of one.
-  Instant waits_asked_ = Instant(), activity_asked_ = Instant();
+  Instant waits_asked_ = Instant(), activity_asked_ = Instant(), details_due_ = Instant();
   std::string own_name_;
   int named_session_ = 0;  // The session in which the server reported that name.
   std::optional<Instant> renew_at_;  // Set while another member leads to the same server.

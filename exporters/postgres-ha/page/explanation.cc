@@ -26,6 +26,17 @@ std::string LossOfManualPromotion(const ExpectedLoss& loss, const Now& now) {
   return InWords(loss, now) + (loss.complete_until ? "; later writes would be lost if the leader has not stopped" : "");
 }
 
+std::string MissingDataText(const MissingData& missing, const Now& now) {
+  // A second exporter notices the same loss a moment later.
+  constexpr double kMarginSeconds = 60;
+  std::string text = "since " + ClockText(missing.since_unix_seconds, now);
+  if (missing.expected_bytes > 0 && missing.kind != MissingData::Kind::kOlderCopy)
+    text += "; it has " + BytesInWords(missing.bytes) + " of data, and had " + BytesInWords(missing.expected_bytes);
+  if (missing.kind == MissingData::Kind::kUpgradeRunning) return text;
+  return text +
+         "; if that is intended, set accept_data_loss: " + AcceptanceText(missing.since_unix_seconds + kMarginSeconds);
+}
+
 std::string DetailText(const Diagnosis& found, const Now& now) {
   if (auto* loss = std::get_if<ExpectedLoss>(&found.detail)) return LossOfManualPromotion(*loss, now);
   if (auto* since = std::get_if<Diagnosis::Since>(&found.detail)) return "since " + ClockText(since->unix_seconds, now);
@@ -33,6 +44,7 @@ std::string DetailText(const Diagnosis& found, const Now& now) {
   if (auto* queue = std::get_if<StandingQueue>(&found.detail)) return QueueText(*queue);
   if (auto* pool = std::get_if<PoolerLook::Pool>(&found.detail))
     return SessionsText(pool->waiting) + ", the first for " + RoundedInWords(pool->longest_wait_seconds);
+  if (auto* missing = std::get_if<MissingData>(&found.detail)) return MissingDataText(*missing, now);
   return std::get<std::string>(found.detail);
 }
 

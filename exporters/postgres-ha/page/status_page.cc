@@ -120,7 +120,6 @@ ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Found>&
   }
   ReportCard card =
       CardOf(TitleOf(cluster), Tri(), "The exporter would not notice a failure.", causes, "PostgresNobodyLooking");
-  if (causes.empty()) card.rows.emplace_back("Why", "No member has responded yet.");
   for (auto& m : cluster.members)
     if (m.reported_leader.IsYes())
       card.rows.emplace_back("According to Patroni",
@@ -168,7 +167,7 @@ ReportCard SplitBrainCard(const ClusterSnapshot& cluster, const std::vector<Foun
 }
 
 ReportCard NowCard(const ClusterSnapshot& cluster) {
-  const std::vector<Found> causes = Explain(CausesOf(cluster), cluster.now);
+  std::vector<Found> causes = Explain(CausesOf(cluster), cluster.now);
   const Headline& state = cluster.state;
   ReportCard card = state.up == false   ? DownCard(cluster, causes)
                     : state.split_brain ? SplitBrainCard(cluster, causes)
@@ -284,6 +283,15 @@ std::vector<Story> EventsOf(const ClusterSnapshot& cluster) {
   for (auto& [kind, port] : cluster.routes.services) std::ranges::move(port.Stories(), std::back_inserter(events));
   if (cluster.client_outages) std::ranges::move(cluster.client_outages->Stories(), std::back_inserter(events));
   std::ranges::move(cluster.incidents.Stories(cluster.options.name), std::back_inserter(events));
+  // FailoverHistory has the event of an older copy, if the exporter saw it come back.
+  const auto& missing = cluster.missing_data;
+  if (missing &&
+      (missing->kind != MissingData::Kind::kOlderCopy || cluster.incidents.by_kind().at("older_data").count == 0)) {
+    const Cause& why = CauseOf(missing->kind);
+    events.push_back({missing->since_unix_seconds,
+                      cluster.options.name + ": " + missing->member + " " + std::string(why.is),
+                      std::string(why.runbook)});
+  }
   return events;
 }
 

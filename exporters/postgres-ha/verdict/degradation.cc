@@ -162,6 +162,7 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
     causes.push_back({&cause::kLongLockWait, m.label, queue->second});
   const ServerHealth* health = m.health.At(cluster.now.at);
   if (health == nullptr) return causes;
+  Append(causes, OfDamagedPages(cluster, m, *health));
   if (health->lacks_pg_monitor) causes.push_back({&cause::kDetailsHidden, m.label});
   if (m.id == cluster.last_leader)
     for (auto& barrier : health->barriers) causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
@@ -176,6 +177,11 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   return causes;
 }
 
+bool IsSilent(const PatroniRecord& patroni, Instant now) {
+  if (!patroni.has_responded) return patroni.alive.At(now) != nullptr;
+  return patroni.silent_since && now - *patroni.silent_since > kPatroniFresh;
+}
+
 // The checks that fail in a way that proves nothing about other clients.
 Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
   Causes causes;
@@ -186,8 +192,11 @@ Causes OfImpossibleChecks(const ClusterSnapshot& cluster) {
                       m.canary.failure->error, &cause::kNewSessionsUnknown});
   }
   for (auto& m : cluster.members)
-    if (m.responds && m.patroni.silent_since && cluster.now.at - *m.patroni.silent_since > kPatroniFresh)
+    if (m.responds && IsSilent(m.patroni, cluster.now.at))
       causes.push_back({&cause::kTargetSilent, "Patroni of " + m.label});
+  for (auto& site : cluster.sites)
+    if (site.watch_is_lost && site.own_etcd.quorum == true && site.own_etcd.ill.empty())
+      causes.push_back({&cause::kTargetSilent, "etcd's watch on site " + site.name});
   for (auto& haproxy : cluster.haproxies)
     if (!haproxy.responded) causes.push_back({&cause::kTargetSilent, "HAProxy " + haproxy.name});
   for (auto& pooler : cluster.clients.poolers)

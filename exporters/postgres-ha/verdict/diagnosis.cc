@@ -20,7 +20,7 @@ Causes OfSplitBrain(const ClusterSnapshot& cluster) {
     return others;
   }
   Append(reported_leaders, others);
-  return reported_leaders;
+  return reported_leaders.empty() ? Causes{{&cause::kTwoLeaders}} : reported_leaders;
 }
 
 // Raises the causes that are less severe than the fault that they explain.
@@ -193,6 +193,25 @@ Causes OfStandbyCluster(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+Causes OfState(const ClusterSnapshot& cluster) {
+  if (cluster.state.up == false) return Explaining(cause::kNoLeader, OfOutage(cluster));
+  if (cluster.state.split_brain) return OfSplitBrain(cluster);
+  if (cluster.state.up == true) return OfDegradation(cluster);
+  if (cluster.FollowsLeaderElsewhere()) return OfStandbyCluster(cluster);
+  Causes causes = OfSilentLeadingSite(cluster);
+  for (auto& found : causes) found.judged_as = &cause::kAmbiguousIdentity;  // No outage is proven.
+  Append(causes, OfUnmonitoredSites(cluster));
+  for (auto& m : cluster.members) {
+    if (m.responds && m.Writable() && !cluster.identified) causes.push_back({&cause::kAmbiguousIdentity, m.label});
+    if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});
+  }
+  Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
+  Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
+  if (causes.empty()) causes.push_back({&cause::kNoResult});
+  // Each of these leaves the exporter as blind as an ambiguous identity does.
+  return Explaining(cause::kAmbiguousIdentity, causes);
+}
+
 }  // namespace
 
 Causes OfStoreOutage(const EtcdHealth& etcd) {
@@ -251,23 +270,7 @@ Causes OfUnmonitoredSites(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
-  if (cluster.state.up == false) return Explaining(cause::kNoLeader, OfOutage(cluster));
-  if (cluster.state.split_brain) return OfSplitBrain(cluster);
-  if (cluster.state.up == true) return OfDegradation(cluster);
-  if (cluster.FollowsLeaderElsewhere()) return OfStandbyCluster(cluster);
-  Causes causes = OfSilentLeadingSite(cluster);
-  for (auto& found : causes) found.judged_as = &cause::kAmbiguousIdentity;  // No outage is proven.
-  Append(causes, OfUnmonitoredSites(cluster));
-  for (auto& m : cluster.members) {
-    if (m.responds && m.Writable() && !cluster.identified) causes.push_back({&cause::kAmbiguousIdentity, m.label});
-    if (m.responds && m.server.foreign) causes.push_back({&cause::kForeign, m.label});
-  }
-  Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
-  Append(causes, OfFailedPolls(cluster, PollFailure::kAffectsClients));
-  // Each of these leaves the exporter as blind as an ambiguous identity does.
-  return Explaining(cause::kAmbiguousIdentity, causes);
-}
+std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) { return WithMissingData(cluster, OfState(cluster)); }
 
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
   if (const auto seconds = member.lag.loss_seconds) {

@@ -51,7 +51,7 @@ namespace {
 
 // How long the leader's commit settings count as current while it cannot be polled.
 constexpr Duration kCommitSettingsHold = std::chrono::minutes(3);
-// It is read at each scrape, and Prometheus scrapes at least every two minutes.
+// It is read at least every 30 s, but a busy server may miss some of these polls.
 constexpr Duration kHealthHolds = std::chrono::seconds(150);
 
 void RecordStopSigns(StopSigns& stop, const SqlLook& look) {

@@ -19,6 +19,7 @@ SiteSnapshot SnapshotOfSite(const SnapshotSources& from, const SiteOptions& opti
   site.awaits_list = !site.patroni.empty() && !from.members.lists().HasList(site.name);
   if (auto* lock = from.history.LockOf(site.name); lock != nullptr && lock->connected())
     site.lock_holder = lock->holder();
+  site.watch_is_lost = site.etcd.watch && from.history.LockOf(site.name) != nullptr && !site.lock_holder;
   if (site.reported.state)
     site.failover_candidates = FailoverCandidates(from.members.all(), roles, site.name, site.reported.settings(),
                                                   from.history.wal().written, now);

@@ -8,9 +8,11 @@
 #include "exporters/postgres-ha/incidents.h"
 #include "exporters/postgres-ha/verdict/canary_facts.h"
 #include "exporters/postgres-ha/verdict/clients.h"
+#include "exporters/postgres-ha/verdict/data_watch.h"
 #include "exporters/postgres-ha/verdict/etcd_facts.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
 #include "exporters/postgres-ha/verdict/haproxy_facts.h"
+#include "exporters/postgres-ha/verdict/lost_login.h"
 #include "exporters/postgres-ha/verdict/patroni_facts.h"
 #include "exporters/postgres-ha/verdict/routes.h"
 
@@ -64,6 +66,7 @@ struct SiteSnapshot : SiteOptions {
   bool standby_cluster = false;
   bool awaits_list = false;                // It has a Patroni, which has not yet listed its members.
   std::optional<std::string> lock_holder;  // According to the watch on the site's etcd, while that is connected.
+  bool watch_is_lost = false;              // That watch has failed.
   const Cause* unmonitored = nullptr;      // Why the exporter cannot poll the servers of this site.
   std::optional<int> failover_candidates;
   EtcdHealth own_etcd;                          // The members that this site's configuration names.
@@ -92,7 +95,7 @@ struct Diagnosis {
   const Cause* cause;
   std::string who = {};  // As in Found.
   // A string is an error message. It may quote a server, so it never becomes a label.
-  std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool> detail = {};
+  std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool, MissingData> detail = {};
   const Cause* judged_as = nullptr;  // As in Found.
 
   Found ToFound() const { return {cause, who, judged_as}; }  // Only the page can put the detail into words.
@@ -130,6 +133,9 @@ struct ClusterSnapshot {
   Incidents incidents{kPostgresIncidents};
   std::optional<FailoverHistory::Demotion> demotion = {};
   std::vector<FailoverPhase> failover_phases = {};
+  std::optional<MissingData> missing_data = {};
+  LostLogin::Suspicion lost_login = LostLogin::Suspicion::kNone;
+  double watched_since_unix_seconds = 0;  // By this process, or by an earlier one whose state it has.
 
   const MemberSnapshot* leader() const;  // The last leader, or null if it is unknown or no longer a member.
   const SiteSnapshot& site(const std::string& name) const;

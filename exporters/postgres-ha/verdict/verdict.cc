@@ -50,6 +50,8 @@ void DataSet::ConfigureChecks(const DataSetOptions& options) {
     for (auto& route : site.routes)
       if (route.kind == RouteKind::kReadWrite) ports += login_of(site.connection) + ToText({route.host, route.port}) + " ";
   write_port_.Configure(ports);
+  lost_login_.Configure(login_of(options.sites.front().connection));
+  data_.AcceptUntil(options.loss_accepted_unix_seconds);
   if (auto& check = options.application)
     application_.Configure(login_of(check->connection) + (check->writes ? "rw " : "ro ") + check->statement);
 }
@@ -85,6 +87,7 @@ void DataSet::Step(Evidence evidence, const Now& now) {
 void DataSet::Observe(const Evidence& e, const Now& now) {
   const std::string& site = e.member.site;
   if (!site.empty() && !options().Site(site)) return;  // a reload took it away
+  if (!watched_since_unix_seconds_) watched_since_unix_seconds_ = now.Unix(e.begin);
   const int members_revision = members_.revision();
   CanaryFacts& canaries = write_checks_.canaries;
   if (auto* sql = std::get_if<SqlLook>(&e.seen)) Observe(e, *sql, now);
@@ -96,6 +99,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     canaries.Step(e.member, *canary, e.begin, e.end, beside_poll);
     logins_.ObserveCanary(e.member, canary->answer, e.end);
     clients_.ObserveLogin(e.member, canary->answer, canary->error, e.end);
+    if (e.member == history_.leader()) lost_login_.ObserveNewSession(canary->answer);
     for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, canary->answer, e.begin);
   }
   // A commit may still have been pending when its member was removed.
@@ -174,7 +178,11 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
       PollFaster(e.end);
       if (look.Writable()) logins_.ObserveNewLeader(e.end);
     }
+    if (look.Writable() && id == history_.leader()) {
+      data_.Observe(members_.all(), id, now);
+    }
   }
+  if (LabelOf(members_.all(), id) == postgres().last_holder()) lost_login_.ObservePoll(look, now);
   history_.IgnoreHeartbeats(id, look.heartbeats);
 }
 
@@ -300,8 +308,12 @@ std::optional<MemberAddress> DataSet::AddressForClients(Instant now) const {
 
 ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   ClusterSnapshot cluster = TakeSnapshot(
-      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_}, LeadingSite().name, now);
+      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_},
+      LeadingSite().name, now);
   cluster.clients = clients_.Status(now.at);
+  cluster.missing_data = data_.Missing(now);
+  cluster.lost_login = lost_login_.At(now);
+  cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
   cluster.write_port_has_worked = write_port_.has_worked();
   if (!cluster.leads_elsewhere) cluster.client_outages = client_outages_.service();
@@ -313,14 +325,16 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
 
 int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
-         expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision();
+         expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
+         data_.revision() + lost_login_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
   return {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)},
           {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()},
           {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()},
-          {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)}};
+          {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
+          {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -329,6 +343,9 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   write_port_.Restore(file["verified_write_port"]);
   history_.Restore(file["leader_timeline"]);
   application_.Restore(file["verified_application"]);
+  data_.Restore(file["data"], now);
+  lost_login_.Restore(file["login"]);
+  watched_since_unix_seconds_ = file["watched_since"].Number();
   discovered_.Restore(file["discovered"], options().forget_after, now);
   expected_.Restore(file["expected"], options().forget_after, now);
 }

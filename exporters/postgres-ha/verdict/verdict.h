@@ -22,6 +22,8 @@
 //   Availability      whether any member accepts writes
 //   WriteChecks       whether new sessions and commits work on a primary
 //   FailoverHistory   which member leads, and what failovers and incidents lost
+//   DataWatch         whether the leader still has the data
+//   LostLogin         whether the exporter's role is gone with it
 //   BlockedClients    whether other clients wait or fail all the same
 //   ClientOutages     for how long they did
 //   Routes            whether the ports that clients use lead to the right server
@@ -94,6 +96,9 @@ class DataSet final : public ServiceVerdict {
   WriteChecks write_checks_;
   BlockedClients clients_;
   FailoverHistory history_;
+  DataWatch data_;
+  LostLogin lost_login_;
+  std::optional<double> watched_since_unix_seconds_;
   PatroniFacts patroni_;
   HaproxyFacts haproxy_;
   Backends backends_;

@@ -2,8 +2,6 @@
 
 namespace causes_test {
 
-TEST(PostgresCauses, AppearInTheirRunbooks) {
-  EXPECT_GT(ExpectRunbooksToSay("exporters/postgres-ha/causes.cc", "PostgresNoLeader"), 40);
-}
+TEST(PostgresCauses, AppearInTheirRunbooks) { EXPECT_GT(ExpectRunbooksToSay("PostgresNoLeader"), 40); }
 
 }  // namespace causes_test

@@ -125,6 +125,8 @@ TEST(Identity, FollowsAnUpgradeWhileTheExporterWasStopped) {
   ASSERT_TRUE(after.set.Restore(before.set.Save(NowAt(2)), NowAt(3)).ok());
   after.t = 3;
   after["pg1"] = Of("7001", Primary(5));
+  after["pg1"].version = 180000;
+  after["pg1"].size = DataSize{};
   after.Run(2);
   EXPECT_EQ(after.Snapshot().state.holder, "pg1");
   EXPECT_THAT(after.Causes(), ElementsAre("pg2 foreign", "witness foreign"));

@@ -4,6 +4,7 @@
 //   - One that does not is never reported as up for long, and is reported as down if that can be observed.
 //   - The true duration of an outage lies within its bounds, and no outage is reported that clients did not have.
 //   - The reported leader is the real one, and no impossible failover is announced.
+//   - The status page is good only without a cause above a note, and a cause is an outage only while something fails.
 //   - A member that only the exporter cannot reach is reported neither as hanging nor as missing.
 #include <gtest/gtest.h>
 
@@ -516,9 +517,13 @@ std::string Contradiction(const DataSet& set, const Now& now) {
                           &cause::kSiteSilent, &cause::kEtcdNotWatched};
   if (up == true)
     if (auto* cause = has(of_outage)) return with("it works", cause);
-  for (auto& found : causes)
-    if (up == true && page.now.grade == Grade::kGood && found.ToFound().fault().level != FaultLevel::kNote)
-      return with("it works", found.cause);
+  FaultLevel worst = FaultLevel::kNote;
+  for (auto& found : causes) worst = std::max(worst, found.ToFound().fault().level);
+  bool is_failing =
+      up == false || cluster.state.split_brain || cluster.client_outages.value_or(cluster.postgres).open_outage();
+  for (auto& [kind, port] : cluster.routes.services) is_failing = is_failing || port.open_outage();
+  if ((page.now.grade == Grade::kGood) != (worst == FaultLevel::kNote)) return "the grade does not follow the causes";
+  if (worst == FaultLevel::kOutage && !is_failing) return "the level of an outage, while nothing fails";
   if (up == false && causes.empty()) return "an outage without a cause";
   if (RowOf(page.now, "Do now").find("switchover") != std::string::npos) return "a switchover is advised on a guess";
   const bool names_candidate = next.ends_with("can be promoted") && !next.starts_with("No") && !next.starts_with("It"),

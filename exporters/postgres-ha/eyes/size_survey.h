@@ -1,0 +1,34 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "exporters/postgres-ha/evidence.h"
+#include "exporters/postgres-ha/eyes/connection.h"
+
+// Measures how much data a server holds, with the rights of any role.
+//
+// The server has to stat each file, and the polls share the session. So each step covers only a few databases and has a
+// time limit, and a survey that takes several steps or fails is repeated less often.
+class SizeSurvey {
+ public:
+  explicit SizeSurvey(Duration time_limit);
+
+  // `server` is the result of ServerOf(). The survey of another server begins at once.
+  bool IsDue(const std::string& server, Instant now);
+  // The statements of the next step. They are one group, and are valid until the next call.
+  std::vector<Statement> NextStep();
+  // Takes the response to the last of those statements. Returns the size once the survey is over.
+  std::optional<DataSize> Record(const absl::StatusOr<Rows>& response, Instant now);
+
+ private:
+  DataSize Finish(bool is_complete, Instant now);
+
+  const std::string set_limit_;
+  std::string query_, server_;
+  Instant due_ = Instant::min();
+  int failures_ = 0;  // In a row.
+  long long last_oid_ = 0;
+  int databases_ = 0;
+  std::vector<double> sizes_;  // Of the databases that the role may measure.
+};
