@@ -6,9 +6,6 @@
 
 namespace {
 
-// A new process needs this long to recognise a blockage that continues.
-constexpr Duration kTimeToRecognise = BlockedClients::kStandstill + std::chrono::seconds(15);
-
 ServiceOptions ClientServiceOptions(const DataSetOptions& options) {
   const Duration interval = options.sites.front().look_interval;
   return {.service = "postgres_clients",
@@ -36,8 +33,7 @@ void ClientOutages::Observe(const std::vector<Blockage>& blockages, Instant end,
   const auto blockage =
       std::ranges::find_if(blockages, [&](auto& each) { return each.IsOutage() && each.last_seen > accounted_until_; });
   if (blockage == blockages.end()) {
-    const bool is_restored = service_.open_outage() && !last_blocked_;
-    if (is_restored && end - *first_round_ < kTimeToRecognise) return;
+    if (IsRestored() && end - *first_round_ < BlockedClients::kTimeToRecognise) return;
     const Attempt served{
         .result = Result::kOk, .begin = end, .end = end, .likely = last_blocked_.value_or(*first_round_)};
     if (service_.Attempted(served, now).closed) accounted_until_ = served.likely;
@@ -59,6 +55,12 @@ void ClientOutages::Observe(const std::vector<Blockage>& blockages, Instant end,
   if (auto* queue = std::get_if<StandingQueue>(&blockage->detail); queue != nullptr && queue->pid != 0)
     why += " (pid " + std::to_string(queue->pid) + " of " + queue->application + ")";
   service_.Explain(now.Unix(end), why);
+}
+
+std::optional<Blockage> ClientOutages::RestoredBlockage(const Now& now) const {
+  if (!IsRestored()) return std::nullopt;
+  const double seconds = now.unix_seconds - service_.Summary(now).down_unix_seconds;
+  return Blockage{.cause = &cause::kStillBlocked, .seconds = std::min(seconds, Seconds(BlockedClients::kWindow))};
 }
 
 void ClientOutages::ObserveOtherOutage(Instant end, const Now& now) {

@@ -17,8 +17,12 @@ class ClientOutages {
   void ObserveOtherOutage(Instant end, const Now& now);
 
   const Service& service() const { return service_; }
+  // Stands for an outage from the state file, until this process has seen whether it continues.
+  std::optional<Blockage> RestoredBlockage(const Now& now) const;
 
  private:
+  bool IsRestored() const { return service_.open_outage() && !last_blocked_; }
+
   Service service_;
   std::optional<Instant> first_round_;
   std::optional<Instant> last_blocked_;

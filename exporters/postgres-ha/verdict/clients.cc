@@ -13,11 +13,21 @@ constexpr Duration kReportInterval = std::chrono::seconds(2);
 constexpr Duration kReportHolds = std::chrono::seconds(10);
 // A blockage is over when it has not been seen for this long. The application is checked at least this often.
 constexpr Duration kOverAfter = std::chrono::seconds(15);
+// A new process continues a blockage from a state file of this age, as it does an open outage.
+constexpr Duration kOldestState = std::chrono::minutes(10);
 // PgBouncer reads its clock once in each turn of its loop.
 constexpr double kPoolerClockSlackSeconds = 0.5;
 
 bool IsSameTransaction(const LockQueue& a, const LockQueue& b) {
   return a.pid == b.pid && a.transaction_start == b.transaction_start;
+}
+
+std::string HeadOf(const LockQueue& queue) { return std::to_string(queue.pid) + " " + queue.transaction_start; }
+
+std::string HeadOf(const Blockage& blockage) {
+  if (blockage.layer == Layer::kLocks) return HeadOf(std::get<StandingQueue>(blockage.detail));
+  const auto* pool = std::get_if<PoolerLook::Pool>(&blockage.detail);
+  return pool != nullptr ? pool->last_response : "";
 }
 
 // A queue whose head stays at query_wait_timeout moves because its clients fail.
@@ -69,7 +79,9 @@ void BlockedClients::Configure(const DataSetOptions& options) {
 }
 
 void BlockedClients::Add(const std::string& key, Span span, Blockage blockage) {
+  span.begin = std::min(span.begin, TakeEarlier(key, "").value_or(span.begin));
   Record& record = records_[key];
+  const bool was_known = BlockedTime(record, span.end) >= client_wait();
   record.latest = std::move(blockage);
   while (!record.spans.empty() && record.spans.back().end >= span.begin) {
     span.begin = std::min(span.begin, record.spans.back().begin);
@@ -78,9 +90,49 @@ void BlockedClients::Add(const std::string& key, Span span, Blockage blockage) {
   }
   record.spans.push_back(span);
   while (span.end - record.spans.front().end > kWindow) record.spans.pop_front();
+  if (!was_known && BlockedTime(record, span.end) >= client_wait()) ++revision_;
+}
+
+Duration BlockedClients::BlockedTime(const Record& record, Instant now) {
+  Duration blocked{};
+  for (auto& span : record.spans) blocked += std::max(Duration(), span.end - std::max(span.begin, now - kWindow));
+  return blocked;
+}
+
+std::optional<Instant> BlockedClients::TakeEarlier(const std::string& key, const std::string& head) {
+  const auto earlier = earlier_.find(key);
+  if (earlier == earlier_.end() || earlier->second.head != head) return std::nullopt;
+  return earlier_.extract(earlier).mapped().since;
+}
+
+JsonValue BlockedClients::Save(Instant now) const {
+  JsonObject saved;
+  const auto add = [&](const std::string& key, const std::string& head, Duration blocked) {
+    saved.emplace_back(key, JsonObject{{"head", head}, {"seconds", Seconds(blocked)}});
+  };
+  for (auto& [key, record] : records_) {
+    const Duration blocked = BlockedTime(record, now);
+    // A pool has no head that could be recognised, so only its standstill is continued.
+    const Duration least = record.latest.cause == &cause::kPoolExhausted ? kStandstill : client_wait();
+    if (blocked >= least && now - record.spans.back().end <= kOverAfter) add(key, HeadOf(record.latest), blocked);
+  }
+  for (auto& [id, run] : queues_) add(run.key, HeadOf(run.queue), now - run.since);
+  for (auto& [key, earlier] : earlier_) add(key, earlier.head, now - earlier.since);
+  return saved;
+}
+
+void BlockedClients::Restore(JsonView saved, Instant saved_at, Instant now) {
+  constexpr double kLongestSeconds = 365 * 86400;
+  restored_at_ = now;
+  if (now - saved_at > kOldestState) return;
+  for (auto& [key, blockage] : saved.Members()) {
+    const double seconds = std::clamp(blockage["seconds"].Number().value_or(0), 0.0, kLongestSeconds);
+    earlier_[std::string(key)] = {std::string(blockage["head"].String().value_or("")), saved_at - FromSeconds(seconds)};
+  }
 }
 
 void BlockedClients::Expire(Instant now) {
+  if (now - restored_at_ > kTimeToRecognise) earlier_.clear();
   std::erase_if(records_, [&](auto& item) { return now - item.second.spans.back().end > kWindow; });
   std::erase_if(queues_, [&](auto& item) { return now - item.second.last_seen > kReportHolds; });
   std::erase_if(pools_, [&](auto& item) { return now - item.second.last_seen > kOverAfter; });
@@ -94,13 +146,15 @@ void BlockedClients::ObserveQueue(const MemberId& id, const std::string& label, 
     if (!queue || !IsSameTransaction(*queue, known->second.queue)) queues_.erase(known);
   if (!queue) return;
   if (!look.in_recovery) leader_queue_.See({id, *queue}, time.end, kWindow);
-  QueueRun& run = queues_.try_emplace(id, QueueRun{*queue, time.end, time.end, {}}).first->second;
+  QueueRun& run = queues_.try_emplace(id, QueueRun{*queue, time.end, time.end, {}, "queue " + label}).first->second;
+  run.since = TakeEarlier(run.key, HeadOf(*queue)).value_or(run.since);
+  if (run.last_seen - run.since < client_wait() && time.end - run.since >= client_wait()) ++revision_;
   run.queue = *queue;
   run.last_seen = time.end;
   if (queue->waiting < objectives_.lock_queue_sessions) return run.long_since.reset();
-  if (!run.long_since) run.long_since = time.end;
-  if (look.in_recovery || time.end - run.since < client_wait()) return;
   const std::string key = "locks " + label;
+  if (!run.long_since) run.long_since = TakeEarlier(key, HeadOf(*queue)).value_or(time.end);
+  if (look.in_recovery || time.end - run.since < client_wait()) return;
   if (records_.contains(key) && !IsSameTransaction(*queue, std::get<StandingQueue>(records_.at(key).latest.detail)))
     records_.erase(key);
   Add(key, {{*run.long_since - kReportInterval / 2, time.end}, *run.long_since},
@@ -144,10 +198,23 @@ void BlockedClients::Observe(const MemberId& id, const std::string& label, const
         {Layer::kConnections, &cause::kOnlyReservedLeft, label});
 }
 
+BlockedClients::PoolRun BlockedClients::BeginPoolRun(const std::string& name, const PoolerLook::Pool& pool,
+                                                     Instant previous_poll, Instant now) {
+  const auto found = earlier_.extract(name);
+  if (found.empty()) return {pool.last_response, now, now, {}, now};
+  const Earlier& earlier = found.mapped();
+  const bool head_has_stayed = pool.longest_wait_seconds > Seconds(kStandstill);
+  return {.last_response = earlier.head,
+          .silent_since = earlier.since,
+          .waiting_since = earlier.since,
+          .last_seen = previous_poll,
+          .head_since = head_has_stayed ? earlier.since : now};
+}
+
 void BlockedClients::ObservePool(const PoolerLook& look, const PoolerLook::Pool& pool, Instant previous_poll,
                                  PollTime time) {
   const std::string name = "pool " + pool.database + "/" + pool.user + " on " + look.address;
-  PoolRun& run = pools_.try_emplace(name, PoolRun{pool.last_response, time.end, time.end, {}, time.end}).first->second;
+  PoolRun& run = pools_.try_emplace(name, BeginPoolRun(name, pool, previous_poll, time.end)).first->second;
   if (std::exchange(run.last_response, pool.last_response) != pool.last_response) run.silent_since = time.end;
   if (std::exchange(run.last_seen, time.end) != previous_poll)
     run.waiting_since = run.head_since = time.end - kReportInterval / 2;
@@ -194,8 +261,7 @@ void BlockedClients::Observe(const ApplicationLook& look, PollTime time) {
 ClientsStatus BlockedClients::Status(Instant now) const {
   ClientsStatus status;
   for (auto& [key, record] : records_) {
-    Duration blocked{};
-    for (auto& span : record.spans) blocked += std::max(Duration(), span.end - std::max(span.begin, now - kWindow));
+    const Duration blocked = BlockedTime(record, now);
     if (blocked < client_wait() || now - record.spans.back().end > kOverAfter) continue;
     Blockage& blockage = status.blockages.emplace_back(record.latest);
     blockage.seconds = Seconds(blocked);

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "common/json.h"
+#include "common/text/json_writer.h"
 #include "exporters/postgres-ha/verdict/members.h"
 
 // A lock queue whose head has stayed the same.
@@ -47,6 +49,8 @@ class BlockedClients {
   static constexpr Duration kWindow = std::chrono::minutes(3);
   // A queue that stands for this long is an outage. PostgresClientsBlocked waits as long by default.
   static constexpr Duration kStandstill = std::chrono::minutes(1);
+  // A new process has found a blockage that continues by then.
+  static constexpr Duration kTimeToRecognise = std::chrono::seconds(20);
   static inline const MemberId kWritePort = {};
 
   void Configure(const DataSetOptions& options);
@@ -57,6 +61,11 @@ class BlockedClients {
   void ObserveLogin(const MemberId& where, Answer answer, const std::string& error, Instant end);
   bool Distrusts(const MemberId& where, Instant now) const;
   ClientsStatus Status(Instant now) const;
+
+  // A new process that finds the same blockage counts on from its beginning.
+  int revision() const { return revision_; }
+  JsonValue Save(Instant now) const;
+  void Restore(JsonView saved, Instant saved_at, Instant now);
 
  private:
   struct Span : PollTime {
@@ -70,6 +79,7 @@ class BlockedClients {
     LockQueue queue;
     Instant since, last_seen;
     std::optional<Instant> long_since;  // It has had `objectives.lock_queue` sessions since.
+    std::string key;                    // In the state file.
   };
   struct PoolRun {
     std::string last_response;
@@ -77,6 +87,14 @@ class BlockedClients {
     Instant head_since;  // The same client has been the first in the queue since.
     double longest_wait_seconds = 0;
   };
+  // A blockage that an earlier process saw.
+  struct Earlier {
+    std::string head;  // The transaction at the head of a queue, or the last response in a pool.
+    Instant since;
+  };
+  std::optional<Instant> TakeEarlier(const std::string& key, const std::string& head);
+  PoolRun BeginPoolRun(const std::string& name, const PoolerLook::Pool& pool, Instant previous_poll, Instant now);
+  static Duration BlockedTime(const Record& record, Instant now);
   void Add(const std::string& key, Span span, Blockage blockage);
   void ObserveQueue(const MemberId& id, const std::string& label, const SqlLook& look, PollTime time);
   void ObservePool(const PoolerLook& look, const PoolerLook::Pool& pool, Instant previous_poll, PollTime time);
@@ -97,6 +115,9 @@ class BlockedClients {
   std::optional<Instant> no_login_since_;
   Seen<ApplicationLook> application_;
   double application_seconds_ = 0;
+  std::map<std::string, Earlier> earlier_;
+  Instant restored_at_;
+  int revision_ = 0;
 };
 
 // The cause that a failed check with the application's identity stands for, or null if it succeeded.

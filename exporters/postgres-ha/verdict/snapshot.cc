@@ -4,6 +4,7 @@
 
 #include "exporters/postgres-ha/verdict/availability.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
+#include "exporters/postgres-ha/verdict/stuck_standbys.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
 
 namespace {
@@ -79,7 +80,7 @@ MemberSnapshot SnapshotOfMember(const SnapshotSources& from, const MemberId& id,
   m.reported_running = members.lists().IsRunning(id, m);
   if (m.sql && m.sql->answer == Answer::kAnswered && !m.sql->in_recovery)
     m.refusal = from.write_checks.RefusalOf(members, id, now.at);
-  m.lag = LagOf(id, members.all(), from.history, now.at);
+  m.lag = from.stuck_standbys.Lag(id, members.all(), from.history, now.at);
   m.lags = m.lag.replay_seconds > members.options().objectives.replication_lag_seconds + m.server.replay_delay_seconds;
   m.canary = from.write_checks.canaries.StatusOf(id, members.options().sites.front(), now.at);
   m.store_contact_unix_seconds = from.patroni.StoreContactOf(id, now.at);

@@ -148,6 +148,7 @@ struct ClusterSnapshot {
 std::optional<double> LeastLossOn(const ClusterSnapshot& cluster, const std::string& site);
 
 class Availability;
+class StuckStandbys;
 struct WriteChecks;
 
 // The parts of a DataSet that contribute to a snapshot.
@@ -160,6 +161,7 @@ struct SnapshotSources {
   const PatroniFacts& patroni;
   const HaproxyFacts& haproxy;
   const EtcdFacts& etcd;
+  const StuckStandbys& stuck_standbys;
 };
 
 ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& leading_site, const Now& now);

@@ -180,6 +180,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     }
     if (look.Writable() && id == history_.leader()) {
       data_.Observe(members_.all(), id, now);
+      stuck_standbys_.Observe(members_.all(), history_, e.end);
     }
   }
   if (LabelOf(members_.all(), id) == postgres().last_holder()) lost_login_.ObservePoll(look, now);
@@ -308,9 +309,11 @@ std::optional<MemberAddress> DataSet::AddressForClients(Instant now) const {
 
 ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   ClusterSnapshot cluster = TakeSnapshot(
-      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_},
+      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_, stuck_standbys_},
       LeadingSite().name, now);
   cluster.clients = clients_.Status(now.at);
+  if (auto blockage = client_outages_.RestoredBlockage(now); blockage && cluster.state.up == true)
+    cluster.clients.blockages.push_back(*std::move(blockage));
   cluster.missing_data = data_.Missing(now);
   cluster.lost_login = lost_login_.At(now);
   cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
@@ -326,7 +329,7 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
 int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
-         data_.revision() + lost_login_.revision();
+         data_.revision() + lost_login_.revision() + clients_.revision() + stuck_standbys_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
@@ -334,7 +337,8 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
           {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()},
           {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()},
           {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
-          {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_}};
+          {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_},
+          {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -346,6 +350,10 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   data_.Restore(file["data"], now);
   lost_login_.Restore(file["login"]);
   watched_since_unix_seconds_ = file["watched_since"].Number();
+  if (const auto saved_at = SavedAt(file, now)) {
+    clients_.Restore(file["blocked_clients"], *saved_at, now.at);
+    stuck_standbys_.Restore(file["stuck_standbys"], *saved_at, now.at);
+  }
   discovered_.Restore(file["discovered"], options().forget_after, now);
   expected_.Restore(file["expected"], options().forget_after, now);
 }

@@ -12,6 +12,7 @@
 #include "exporters/postgres-ha/verdict/failover_history.h"
 #include "exporters/postgres-ha/verdict/login_pace.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
+#include "exporters/postgres-ha/verdict/stuck_standbys.h"
 #include "exporters/postgres-ha/verdict/verified_check.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
 
@@ -22,6 +23,7 @@
 //   Availability      whether any member accepts writes
 //   WriteChecks       whether new sessions and commits work on a primary
 //   FailoverHistory   which member leads, and what failovers and incidents lost
+//   StuckStandbys     which lag and divergence an earlier process knew
 //   DataWatch         whether the leader still has the data
 //   LostLogin         whether the exporter's role is gone with it
 //   BlockedClients    whether other clients wait or fail all the same
@@ -96,6 +98,7 @@ class DataSet final : public ServiceVerdict {
   WriteChecks write_checks_;
   BlockedClients clients_;
   FailoverHistory history_;
+  StuckStandbys stuck_standbys_;
   DataWatch data_;
   LostLogin lost_login_;
   std::optional<double> watched_since_unix_seconds_;

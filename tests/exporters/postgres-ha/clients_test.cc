@@ -124,6 +124,37 @@ TEST(ClientOutages, StandingQueueIsOneOutageWithBoundsAlsoAcrossARestart) {
   }
 }
 
+TEST(ClientOutages, NoBlockageIsInterruptedByARestart) {
+  const std::map<std::string, std::function<void(Cluster&, int)>> cases = {
+      {"a lock", [](Cluster& c, int) { c.Queue(11); }},
+      {"a pool", [](Cluster& c, int t) { c.Pool(t, 1); }},
+      {"reserved connections", [](Cluster& c, int) { c.leader.activity = Activity{.slots_exhausted = true}; }},
+      {"the application", [](Cluster& c, int t) {
+         if (t % 5 == 4) c.Post("application", "", ApplicationLook{Check::kStatementFails, "no table", true});
+       }}};
+  for (auto& [name, block] : cases) {
+    Cluster c;
+    c.Play(180, [&, &name = name, &block = block](int t) {
+      if (t > 70) {
+        ASSERT_EQ(c.Page().now.grade, Grade::kDown) << name << " at " << t;
+        ASSERT_GE(c.Snapshot().clients.blockages.at(0).seconds, kPagingSeconds) << name << " at " << t;
+      }
+      if (t == 40 && name != "a pool") c.Restart();
+      if (t == 100) c.Restart();
+      block(c, t);
+    });
+    EXPECT_THAT(c.Snapshot().client_outages->outages(), IsEmpty()) << name;
+  }
+}
+
+TEST(ClientOutages, QueueWithAnotherHeadAfterARestartHasMoved) {
+  Cluster c;
+  c.Play(100, [&](int) { c.Queue(11, 1); });
+  c.Restart();
+  c.Play(25, [&](int) { c.Queue(11, 2); });
+  EXPECT_THAT(c.Alerts(), IsEmpty());
+}
+
 TEST(ClientOutages, CheckThatWaitsAloneNamesItsBlocker) {
   Cluster c;
   c.Play(70, [&](int t) {

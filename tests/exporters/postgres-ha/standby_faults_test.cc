@@ -110,6 +110,45 @@ DataSetOptions WithShortRpo() {
   return options;
 }
 
+void Restart(Cluster& c) {
+  const std::string saved = c.set.Save(NowAt(c.at));
+  c.set = DataSet(c.set.options());
+  ASSERT_TRUE(c.set.Restore(saved, NowAt(c.at)).ok());
+}
+
+TEST(StuckStandby, KeepsTheObjectiveAtRiskAcrossRestartsUntilItMoves) {
+  for (const bool responds : {true, false}) {
+    Cluster c(WithShortRpo());
+    const auto follow = [&](long long written) { c.sql["pg2"].position = written; };
+    c.Play(2, follow);
+    if (!responds) c.sql["pgc1"] = Failed(Answer::kRefused);
+    c.Play(30, follow);
+    for (int restart = 0; restart < 2; ++restart) {
+      Restart(c);
+      c.Play(1, follow);
+      EXPECT_THAT(c.Causes(), Contains("site cloud rpo_at_risk PostgresRpoAtRisk"));
+    }
+    c.Play(1, [&](long long written) {
+      follow(written);
+      c.sql["pgc1"] = Standby(written);
+    });
+    EXPECT_THAT(c.Causes(), testing::IsEmpty());
+  }
+}
+
+TEST(StuckStandby, StaysDivergedAcrossARestart) {
+  Cluster c(OneSite());
+  c.sql["pg1"].timeline = 2;
+  PatroniLook history;
+  history.history =
+      std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0, .leader = "pg1"}};
+  Deliver(c.set, EvidenceOf("patroni", kOnPremise, 0, 0, history));
+  c.Play(25, [](long long) {});
+  Restart(c);
+  c.Play(1, [](long long) {});
+  EXPECT_THAT(c.Causes(), ElementsAre("pg2 diverged PostgresMemberDiverged"));
+}
+
 // pgc1 stops responding, while `upstream` streams to it under the application_name `name`.
 void PlayUnreached(Cluster& c, Answer answer, const std::string& upstream, const std::string& name) {
   const auto stream = [&](long long written) {
