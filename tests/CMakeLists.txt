@@ -76,6 +76,7 @@ target_compile_definitions(common_test PRIVATE TEST_EXPORTER="$<TARGET_FILE:test
 target_link_libraries(common_test PRIVATE PkgConfig::SECCOMP)
 target_sources(pihole_test PRIVATE exporters/pihole/fake_pihole.cc)
 target_sources(postgres-ha_test PRIVATE exporters/postgres-ha/replay.cc)
+target_sources(postgres-ha_simulation_test PRIVATE exporters/postgres-ha/replay.cc)
 
 if(ALL_TESTS)
   include(suites.cmake)

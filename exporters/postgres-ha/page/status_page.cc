@@ -166,8 +166,20 @@ ReportCard SplitBrainCard(const ClusterSnapshot& cluster, const std::vector<Foun
   return card;
 }
 
+// Each service exports these causes itself.
+std::vector<Found> RepeatedOutagesOf(const ClusterSnapshot& cluster) {
+  std::vector<const Service*> services = {&cluster.postgres};
+  for (auto& [kind, port] : cluster.routes.services) services.push_back(&port);
+  if (cluster.client_outages) services.push_back(&*cluster.client_outages);
+  std::vector<Found> causes;
+  for (const Service* service : services)
+    if (auto found = service->RepeatedOutages(cluster.now)) causes.push_back(*std::move(found));
+  return causes;
+}
+
 ReportCard NowCard(const ClusterSnapshot& cluster) {
   std::vector<Found> causes = Explain(CausesOf(cluster), cluster.now);
+  std::ranges::move(RepeatedOutagesOf(cluster), std::back_inserter(causes));
   const Headline& state = cluster.state;
   ReportCard card = state.up == false   ? DownCard(cluster, causes)
                     : state.split_brain ? SplitBrainCard(cluster, causes)

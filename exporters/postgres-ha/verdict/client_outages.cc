@@ -21,6 +21,12 @@ ServiceOptions ClientServiceOptions(const DataSetOptions& options) {
           .downtime_causes = {&cause::kClientsSometimesFail, &cause::kClientsOftenFail}};
 }
 
+// An outage is recognised late and ended late, so its share of the time is recorded apart from it. The result holds
+// from `since`, and is still the last one at `end`.
+void RecordShare(Service& service, Result result, Instant since, Instant end, const Now& now) {
+  service.Attempted({Result::kVoid, since, end}, now, result);
+}
+
 }  // namespace
 
 ClientOutages::ClientOutages(const DataSetOptions& options) : service_(ClientServiceOptions(options)) {}
@@ -34,20 +40,26 @@ void ClientOutages::Observe(const std::vector<Blockage>& blockages, Instant end,
       std::ranges::find_if(blockages, [&](auto& each) { return each.IsOutage() && each.last_seen > accounted_until_; });
   if (blockage == blockages.end()) {
     if (IsRestored() && end - *first_round_ < BlockedClients::kTimeToRecognise) return;
+    if (service_.open_outage() && last_blocked_) RecordShare(service_, Result::kOk, *last_blocked_, end, now);
+    // A queue that is only a note may yet become an outage.
+    Instant served_until = end;
+    for (auto& each : blockages) served_until = std::min(served_until, each.began.end);
+    RecordShare(service_, Result::kOk, served_until, end, now);
     const Attempt served{
         .result = Result::kOk, .begin = end, .end = end, .likely = last_blocked_.value_or(*first_round_)};
-    if (service_.Attempted(served, now).closed) accounted_until_ = served.likely;
+    if (service_.Attempted(served, now, Result::kVoid).closed) accounted_until_ = served.likely;
     return;
   }
   if (!service_.open_outage()) {
     // A blockage is recognised only after a while, so the outage is dated back.
     const Instant proven = std::max(blockage->began.end, accounted_until_);
     const Instant served = std::max(blockage->began.begin, accounted_until_);
+    RecordShare(service_, Result::kFail, proven, end, now);
     service_.Attempted({.result = Result::kFail,
                         .begin = proven,
                         .end = proven,
                         .last_ok = served < *first_round_ ? Instant::min() : served},
-                       now);
+                       now, Result::kVoid);
   }
   last_blocked_ = std::max(blockage->last_seen, last_blocked_.value_or(Instant()));
   service_.Attempted({Result::kFail, *last_blocked_, end}, now);
