@@ -563,9 +563,12 @@ groups:
           summary: >-
             {{ $labels.scope }}: clients have been unable to reach the leader for {{ $value | humanizeDuration }}{{ range
             printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'wrong_role|proxy_.+|behind_proxy|refused|full|unreachable|certificate_invalid|pooler_unreadable',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresWriteRoute.+',cause!='write_port_astray',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'pooler_unreadable',cause!='write_port_astray',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}
           description: >-
             A member accepts writes, but new sessions through the write port fail. The database is up, and the route to it is
             down. Check the proxy or pooler at that port.
@@ -1090,9 +1093,12 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}{{ range printf "group
             by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted|application|new_sessions',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresClientsBlocked',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
             postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.pg_cluster
             $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f"
             .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
@@ -1269,8 +1275,11 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader{{ range printf
-            "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'data_old|lower_limits',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresReplicationLag',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'lower_limits',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
@@ -1436,7 +1445,7 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: no standby{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{
             end }} can be promoted{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'no_replica|not_running|nofailover|no_watchdog|patroni_silent|lower_limits|not_synchronous|too_far_behind|unlisted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresNoFailoverCandidate',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
@@ -1554,8 +1563,9 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
             ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='postgres',scope=%q,cause_alert='PostgresStandbyMissing',who!~'|site
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresStandbyMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='postgres',scope=%q,cause=~'diverged|data_old',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.pg_cluster $labels.namespace
             $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
             $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
@@ -1778,8 +1788,9 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'new_sessions|full|failing|starting|refused',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (who,
+            is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSessionsRefused',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
@@ -1874,8 +1885,11 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
-            }}), existing ones are unaffected{{ range printf "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'new_sessions|full|failing',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            }}), existing ones are unaffected{{ range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresHungPostmaster',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'new_sessions',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
@@ -1936,7 +1950,7 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: etcd{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
             has no quorum{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'etcd_silent|etcd_stuck|etcd_without_majority',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDcsWithoutQuorum',who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
@@ -2182,6 +2196,7 @@ groups:
             ) == 1
           )
 
+      # PostgresDataLost reports a leader that has come back without the exporter's role.
       - alert: PostgresNobodyLooking
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -2196,6 +2211,10 @@ groups:
               )
             )
             and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ha_cause_level_info{service="postgres",cause="role_gone",exported_service=""}
+            and time() - timestamp(ha_cause_level_info) < 90
           )
         for: 90s
         keep_firing_for: 2m
@@ -2272,7 +2291,7 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}{{ range printf
             "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'site_not_monitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSiteNotMonitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
@@ -2795,10 +2814,24 @@ groups:
               )
             )
 
-      # PostgresTimelineWentBack reports a timeline regression.
+      # PostgresTimelineWentBack reports a timeline regression. It lasts until the data is back, or the operator accepts the
+      # loss. Its amount is unknown, so the value is 0.
       - alert: PostgresDataLost
         expr: >-
           (postgres:lost_bytes:max1h{kind!="timeline_regression"} and time() - timestamp(postgres:lost_bytes:max1h) < 90) > 0
+          or (
+            0
+            * group by (namespace, env, environment, team, pg_cluster, kind) (
+              label_replace(
+                label_replace(
+                  ha_cause_level_info{service="postgres",cause_alert="PostgresDataLost",exported_service=""}
+                  and time() - timestamp(ha_cause_level_info) < 90,
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "kind", "$1", "cause", "(.+)"
+              )
+            )
+          )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -2807,13 +2840,18 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}: at least {{ $value | humanize1024 }}B of WAL was lost{{ if eq $labels.kind "failover"
-            }} (failover){{ end }}{{ if eq $labels.kind "in_place_recovery" }} (crash){{ end }}{{ if eq $labels.kind
-            "restart" }} (restart){{ end }}{{ if eq $labels.kind "demotion" }} (demotion){{ end }}{{ if eq $labels.kind
-            "split_brain" }} (split brain){{ end }}{{ if eq $labels.kind "older_data" }} (older data came back){{ end }}{{
-            range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q}"
+            {{ $labels.pg_cluster }}: {{ if gt $value 0.0 }}at least {{ $value | humanize1024 }}B of WAL was lost{{ if eq
+            $labels.kind "failover" }} (failover){{ end }}{{ if eq $labels.kind "in_place_recovery" }} (crash){{ end }}{{ if
+            eq $labels.kind "restart" }} (restart){{ end }}{{ if eq $labels.kind "demotion" }} (demotion){{ end }}{{ if eq
+            $labels.kind "split_brain" }} (split brain){{ end }}{{ if eq $labels.kind "older_data" }} (older data came
+            back){{ end }}{{ range printf
+            "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
-            .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}
+            .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{
+            range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby may
             have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.
@@ -3007,9 +3045,12 @@ groups:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are in use{{
             range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'logins_refused',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresConnectionsNearLimit',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'logins_refused',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
             Reserved connections do not count. At 100 % clients get "too many clients". Find out which application holds
             them, and in which state.
@@ -3315,15 +3356,34 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose.
+      # Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose. A target
+      # that denies the exporter does respond, so only the exporter's cause shows that it cannot be read.
       - alert: PostgresTargetSilent
         expr: >-
           (
             (
               (
-                min by (namespace, env, environment, team, collector, target) (
-                  sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
-                ) == 1
+                (
+                  min by (namespace, env, environment, team, collector, target) (
+                    sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}
+                  ) == 1
+                )
+                or (
+                  max by (namespace, env, environment, team, collector, target) (sentinel_exporter_collector_success) == 0
+                  and on (namespace, env, environment, team, collector, target) (
+                    sentinel_exporter_collector_success
+                    and on (namespace, env, environment, team, job, instance, collector) label_replace(
+                      label_replace(
+                        label_replace(
+                          ha_cause_level_info{service="postgres",cause="target_silent",exported_service=""},
+                          "collector", "patroni", "who", "Patroni .+"
+                        ),
+                        "collector", "haproxy", "who", "HAProxy .+"
+                      ),
+                      "collector", "etcd_watch", "who", "etcd.+"
+                    )
+                  )
+                )
               )
               unless on (namespace, env, environment, team, collector, target) label_replace(
                 label_join(
@@ -3446,7 +3506,7 @@ groups:
                 unless on (namespace, env, environment, team, scope)
                   ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"}
                 unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|.+_unverified",exported_service=""}
+                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified",exported_service=""}
               )
             )
             or (
@@ -3552,8 +3612,8 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ range
-            printf "group by (is)
-            (ha_cause_info{service='postgres',scope=%q,who=%q,cause=~'details_hidden|own_way_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDetailsHidden',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-

@@ -19,14 +19,23 @@ MARKER = "postgres_ha_replication_lag_objective_seconds"
 CAUSES = causes("postgres")
 
 
-def cluster_causes(only: str, and_those_of: str = "") -> str:
-    return causes("postgres", "pg_cluster", only, and_those_of)
+def _quoted(name: str, matchers: str, others: str, labels: str) -> str:
+    """A query for the causes that declare the alert `name`, and for those of other alerts whose names match `others`."""
+    selectors = [f"ha_cause_level_info{{service='postgres',scope=%q,cause_alert=~'{name}'{matchers}}}"]
+    if others:
+        selectors.append(f"ha_cause_info{{service='postgres',scope=%q,cause=~'{others}'{matchers}}}")
+    return f"""printf "group by (who, is) ({" or ".join(selectors)})" {" ".join(labels for _ in selectors)} | query"""
 
 
-def member_causes(only: str) -> str:
-    """The causes that concern the member of the alert."""
-    return f"""{{{{ range printf "group by (is) (ha_cause_info{{service='postgres',scope=%q,who=%q,cause=~'{only}'}})"
-    $labels.pg_cluster $labels.member | query }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
+def cluster_causes(name: str, matchers: str = "", others: str = "", label: str = "pg_cluster") -> str:
+    """The end of a summary. `matchers` leave out the causes that would only repeat it."""
+    query = _quoted(name, matchers and "," + matchers, others, f"$labels.{label}")
+    return "{{ range " + query + ' | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}'
+
+
+def member_causes(name: str, others: str = "") -> str:
+    """The same for the causes that concern the member of the alert."""
+    return "{{ range " + _quoted(name, ",who=%q", others, "$labels.pg_cluster $labels.member") + " }}; {{ .Labels.is }}{{ end }}"
 
 
 def members_with(cause: str) -> str:
@@ -59,6 +68,12 @@ BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q
     .Labels.pg_cluster .Labels.member | query }} ({{ .Value | humanizeDuration }} old){{ end }}{{ end }}"""
 
 SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
+
+# The kinds of target that an exporter reports as silent.
+SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
+                ha_cause_level_info{service="postgres",cause="target_silent"},
+                "collector", "patroni", "who", "Patroni .+"), "collector", "haproxy", "who", "HAProxy .+"),
+                "collector", "etcd_watch", "who", "etcd.+")"""
 
 OUTAGES = "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked"
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
@@ -310,7 +325,7 @@ RULES: list[Rule] = [
             unless on (scope) postgres:write_route_wrong_role_seconds:increase3m""",
         summary="""
             {{ $labels.scope }}: clients have been unable to reach the leader for {{ $value | humanizeDuration }}"""
-        + causes("postgres", only="wrong_role|proxy_.+|behind_proxy|refused|full|unreachable|certificate_invalid|pooler_unreadable"),
+        + cluster_causes("PostgresWriteRoute.+", "cause!='write_port_astray'", others="pooler_unreadable", label="scope"),
         description="""
             A member accepts writes, but new sessions through the write port fail. The database is up, and the route to
             it is down. Check the proxy or pooler at that port.""",
@@ -342,7 +357,7 @@ RULES: list[Rule] = [
         expr="""
             max by (pg_cluster) (fresh(postgres_ha_clients_blocked_seconds)) >= scalar(postgres:blocked_clients_seconds)""",
         summary="{{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}"
-        + cluster_causes("lock_queue|pool_exhausted|application|new_sessions") + BLOCKER,
+        + cluster_causes("PostgresClientsBlocked", others="lock_queue|pool_exhausted") + BLOCKER,
         description="""
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
             identity. A failover does not help. The exporter's status page shows the details and what to do.""",
@@ -431,7 +446,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
-        + member_causes("data_old|lower_limits"),
+        + member_causes("PostgresReplicationLag", others="lower_limits"),
         description="""
             What this standby""" + ON_SITE + """ has replayed is older than the objective allows.
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
@@ -507,8 +522,7 @@ RULES: list[Rule] = [
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
         expr="postgres:failover_candidates:fresh == 0",
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
-        + cluster_causes("no_replica|not_running|nofailover|no_watchdog|patroni_silent|lower_limits|not_synchronous|"
-                         "too_far_behind|unlisted"),
+        + cluster_causes("PostgresNoFailoverCandidate", "who!=''"),
         description="""
             The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
             others are down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.""",
@@ -529,7 +543,7 @@ RULES: list[Rule] = [
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
             missing""" + ON_SITE
-        + cluster_causes("refused|silent|unreachable|starting|failing|denied|foreign|diverged|data_old", "PostgresStandbyMissing"),
+        + cluster_causes("PostgresStandbyMissing", "who!~'|site .+'", others="diverged|data_old"),
         description="""
             Fewer members than expected respond, follow the leader and share its history. The site can still lose one
             more. Find out which member is missing, and why it does not follow.""",
@@ -619,7 +633,7 @@ RULES: list[Rule] = [
         "PostgresSessionsRefused", P1, for_="90s", site=TARGET_SITE,
         expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
-        + member_causes("new_sessions|full|failing|starting|refused"),
+        + member_causes("PostgresSessionsRefused"),
         description="""
             Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all
             clients after a failover to it. Read the error in its log.""",
@@ -633,7 +647,8 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) postgres:refusing_standbys""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value |
-            humanizeDuration }}), existing ones are unaffected""" + member_causes("new_sessions|full|failing"),
+            humanizeDuration }}), existing ones are unaffected"""
+        + member_causes("PostgresHungPostmaster", others="new_sessions"),
         description="""
             The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this.
             Try to open a new session yourself.""",
@@ -664,7 +679,7 @@ RULES: list[Rule] = [
             )
             unless on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0""",
         summary="{{ $labels.pg_cluster }}: etcd" + ON_SITE + " has no quorum"
-        + cluster_causes("etcd_silent|etcd_stuck|etcd_without_majority"),
+        + cluster_causes("PostgresDcsWithoutQuorum", "who=''"),
         description="""
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
             steps down after about ttl seconds. No member can be promoted until etcd is back.
@@ -736,7 +751,7 @@ RULES: list[Rule] = [
             )""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are
-            in use""" + cluster_causes("logins_refused"),
+            in use""" + cluster_causes("PostgresConnectionsNearLimit", "cause!='many_connections'", others="logins_refused"),
         description="""
             Reserved connections do not count. At 100 % clients get "too many clients". Find out which application
             holds them, and in which state.""",
@@ -934,7 +949,10 @@ RULES: list[Rule] = [
                 postgres_ha_member_state{state!~"primary|read_only|standby"}) == 1)"""),
     alert(
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr=f"max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})",
+        why="PostgresDataLost reports a leader that has come back without the exporter's role.",
+        expr=f"""
+            max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
+            unless on (scope) fresh(ha_cause_level_info{{service="postgres",cause="role_gone"}})""",
         summary="""
             {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
@@ -951,7 +969,7 @@ RULES: list[Rule] = [
         why="One exporter is enough, because lag and loss are known only to an exporter that polls both sites.",
         expr="postgres:unmonitored_sites",
         summary="{{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}"
-        + cluster_causes("site_not_monitored"),
+        + cluster_causes("PostgresSiteNotMonitored"),
         description="""
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
             exporters of all sites can reach. The status page says what to do.""",
@@ -965,14 +983,21 @@ RULES: list[Rule] = [
         its own site. The view of clients on this exporter's site is missing, and so is the state of the
         link from there."""),
 
+    define(
+        "postgres:unreadable_targets",
+        why="A target that denies the exporter does respond, so only the exporter's cause shows that it cannot be read.",
+        expr=f"""
+            max by (collector, target) (sentinel_exporter_collector_success) == 0
+            and on (collector, target) (
+              sentinel_exporter_collector_success and on (job, instance, collector) {SILENT_COLLECTORS})"""),
     alert(
         "PostgresTargetSilent", P2, for_="5m",
         why="Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose.",
         expr="""
-            min by (collector, target) (
-              sentinel_exporter_collector_doubted{
-                collector=~"patroni|haproxy|etcd_watch"}
-            ) == 1
+            (
+              min by (collector, target) (sentinel_exporter_collector_doubted{collector=~"patroni|haproxy|etcd_watch"}) == 1
+              or postgres:unreadable_targets
+            )
             unless on (collector, target) label_replace(
               label_join(postgres:member_up:fresh == 0, "target", "/", "pg_cluster", "member"), "collector", "patroni", "", "")
             or group by (collector, target) (
@@ -989,7 +1014,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
     *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby",
-                     never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|.+_unverified"),
+                     never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"),
 
     *exporter_faults("Postgres", MARKER),
     *certificate_expiring("postgres", MARKER),
@@ -1016,7 +1041,7 @@ RULES: list[Rule] = [
             postgres:member_up:fresh == 1
             unless on (pg_cluster, target_site, member) postgres_ha_connections""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
-        + member_causes("details_hidden|own_way_fails"),
+        + member_causes("PostgresDetailsHidden"),
         description="""
             Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
             error.""",
@@ -1162,16 +1187,25 @@ RULES: list[Rule] = [
     record(
         "postgres:lost_seconds:missed",
         expr="postgres:lost_seconds:max1h > on (pg_cluster) group_left () postgres:rpo_objective_seconds"),
+    define(
+        "postgres:missing_data",
+        why="It lasts until the data is back, or the operator accepts the loss. Its amount is unknown, so the value is 0.",
+        expr="""
+            0 * group by (pg_cluster, kind) (label_replace(label_replace(
+              fresh(ha_cause_level_info{service="postgres",cause_alert="PostgresDataLost"}),
+              "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"))"""),
     alert(
         "PostgresDataLost", P1,
         why="PostgresTimelineWentBack reports a timeline regression.",
-        expr='postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0',
+        expr='postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0 or postgres:missing_data',
         summary="""
-            {{ $labels.pg_cluster }}: at least {{ $value | humanize1024 }}B of WAL was lost""" + in_words("kind", {
+            {{ $labels.pg_cluster }}: {{ if gt $value 0.0 }}at least {{ $value | humanize1024 }}B of WAL was lost"""
+        + in_words("kind", {
                 "failover": " (failover)", "in_place_recovery": " (crash)", "restart": " (restart)", "demotion": " (demotion)",
                 "split_brain": " (split brain)", "older_data": " (older data came back)"}) + """{{
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
-            query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}""",
+            query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is
+            missing""" + cluster_causes("PostgresDataLost") + "{{ end }}",
         description="""
             Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby
             may have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.""",

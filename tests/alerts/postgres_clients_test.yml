@@ -165,7 +165,7 @@ tests:
     input_series:
       - series: 'ha_cause_info{service="postgres",scope="a",who="site s",cause="site_not_monitored",is="has none",instance="x"}'
         values: 1x20 stale
-      - series: 'ha_cause_info{service="postgres",scope="a",who="site s",cause="site_not_monitored",is="has none",instance="y"}'
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="site s",cause="site_not_monitored",is="has none",instance="y",cause_alert="PostgresSiteNotMonitored"}'
         values: 1x20 stale
       - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x40}
       - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x40}
@@ -226,7 +226,7 @@ tests:
   - name: "PostgresSessionsRefused: a fires once for two observers; b hangs (boundary) and is quiet; resolves when missing"
     interval: 15s
     input_series:
-      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="full",cause_level="danger",cause_alert="PostgresSessionsRefused"}'
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="full",is="is full",cause_level="danger",cause_alert="PostgresSessionsRefused"}'
         values: 1x40
       - {series: 'postgres_ha_canary_up{pg_cluster="a",target_site="s",member="m",instance="y"}', values: 0x40}
       - {series: 'postgres_ha_canary_up{pg_cluster="a",target_site="s",member="m"}', values: 0x40}
@@ -242,7 +242,7 @@ tests:
         exp_alerts:
           - exp_labels: {pg_cluster: a, target_site: s, member: m, site: s, severity: critical, priority: P1, component: postgres}
             exp_annotations:
-              summary: "a/m: this standby refuses new sessions"
+              summary: "a/m: this standby refuses new sessions; is full"
       - {eval_time: 20m, alertname: PostgresSessionsRefused}
     promql_expr_test:
       - eval_time: 6m

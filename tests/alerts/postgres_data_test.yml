@@ -1,0 +1,53 @@
+# Data that is missing from the leader, and targets that deny the exporter.
+rule_files: [../../alerts/postgres-ha.yml, addresses.rules]
+evaluation_interval: 1m
+tests:
+  - name: "PostgresDataLost: a pages for as long as its cause lasts; b an upgrade that runs, c a ticket, d leftovers are quiet"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="new_cluster",is="is new",cause_level="danger",cause_alert="PostgresDataLost"}'
+        values: 1x90 stale
+      - series: 'ha_cause_level_info{service="postgres",scope="b",who="m",cause="upgrade_running",cause_level="note"}'
+        values: 1x100
+      - series: 'ha_cause_level_info{service="postgres",scope="c",who="m",cause="size_collapsed",cause_level="defect",cause_alert="PostgresNeedsAttention"}'
+        values: 1x100
+      - series: 'ha_cause_level_info{service="postgres",scope="d",who="m",cause="new_cluster",cause_level="danger",cause_alert="PostgresDataLost"}'
+        values: _x81 1
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: PostgresDataLost
+        exp_alerts: &missing
+          - exp_labels: {pg_cluster: a, kind: new_cluster, site: all, severity: critical, priority: P1, component: postgres}
+            exp_annotations: {summary: "a: data is missing; m: is new"}
+      - {eval_time: 90m, alertname: PostgresDataLost, exp_alerts: *missing}
+      - {eval_time: 100m, alertname: PostgresDataLost}
+
+  - name: "PostgresNobodyLooking: leaves a role that is gone (a) to PostgresDataLost, but not one that only may be (b)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="a"}', values: 1x10}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="b"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="a",cause="role_gone",cause_alert="PostgresDataLost"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause="denied",cause_alert="PostgresNobodyLooking"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (alertname, pg_cluster) (ALERTS{alertname=~"PostgresDataLost|PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="PostgresDataLost",pg_cluster="a"}', value: 1}
+          - {labels: '{alertname="PostgresNobodyLooking",pg_cluster="b"}', value: 1}
+
+  - name: "PostgresTargetSilent: a and e deny the exporter; b is read by another exporter, c fails without being silent, d works"
+    interval: 1m
+    input_series:
+      - {series: 'ha_cause_level_info{service="postgres",scope="p",who="HAProxy h",cause="target_silent",job="j",instance="x"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="p",who="Patroni of m",cause="target_silent",job="j",instance="y"}', values: 1x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="a"}', values: 0x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="b"}', values: 0x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="haproxy",target="b"}', values: 1x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="haproxy",target="c"}', values: 0x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="x",collector="haproxy",target="d"}', values: 1x10}
+      - {series: 'sentinel_exporter_collector_success{job="j",instance="y",collector="patroni",target="e"}', values: 0x10}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (target) (ALERTS{alertname="PostgresTargetSilent",alertstate="firing"})'
+        exp_samples: [{labels: '{target="a"}', value: 1}, {labels: '{target="e"}', value: 1}]
