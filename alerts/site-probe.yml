@@ -1058,6 +1058,7 @@ groups:
                         ha_recent_outages{service=~"site.*",exported_service=""}
                       ) <= 0
                     )
+                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
                   )
                 )
                 or ALERTS{alertname="ServiceFailsOften",component="site",alertstate="firing"}

@@ -480,7 +480,8 @@ RULES: list[Rule] = [
                 {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": "", "SiteResolverDown|SiteClientsNotServed": "scope",
                  "SiteStandbyNotReady": "target_site"},
                 subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
-                begins=BEYOND_THRESHOLDS),
+                # An open outage may be about to raise its own alert.
+                begins=f"{BEYOND_THRESHOLDS} unless on (service, scope) ha_open_outage_seconds"),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
         expr="""

@@ -177,6 +177,32 @@ tests:
       - {eval_time: 19m, alertname: ServiceFailsOften}
       - {eval_time: 19m, alertname: SiteNeedsAttention}
 
+  - name: "ServiceFailsOften: it begins only after an open outage, which may page instead"
+    interval: 15s
+    input_series:
+      - {series: 'ha_downtime_ratio{service="site",scope="all"}', values: 0.1x20}
+      - {series: 'ha_since_last_failure_seconds{service="site",scope="all"}', values: 10x20}
+      - {series: 'ha_cause_level_info{service="site",scope="all",is="it fails",cause_alert="ServiceFailsOften"}', values: 1x20}
+      - {series: 'ha_open_outage_seconds{service="site",scope="all"}', values: 0+15x8 stale}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ServiceFailsOften}
+      - eval_time: 4m
+        alertname: ServiceFailsOften
+        exp_alerts:
+          - exp_labels: {scope: all, target_site: all, site: all, severity: warning, priority: P2, component: site}
+            exp_annotations:
+              summary: "The public name: down for 10% of the last ten minutes; it fails"
+
+  - name: "SiteNeedsAttention: a failed anchor waits for its own alert"
+    interval: 15s
+    input_series:
+      - {series: 'site_anchor_up{anchor="outside"}', values: 0x80}
+      - series: 'ha_cause_level_info{service="site_check",scope="checks",cause_level="defect",cause_alert="SiteAnchorDown"}'
+        values: 1x80
+    alert_rule_test:
+      - {eval_time: 19m, alertname: SiteAnchorDown}
+      - {eval_time: 19m, alertname: SiteNeedsAttention}
+
   - name: "SiteStandbyNotReady: the provider's check fails again and again"
     interval: 15s
     input_series:

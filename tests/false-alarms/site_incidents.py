@@ -146,7 +146,7 @@ def site_incident_secondary_down(scene: Scene) -> None:
     sites.zones[1].machine.stop("authoritative")
 
 
-@setup(seconds=200, pages="SiteDown", up=0, served=False)
+@setup(seconds=200, pages="SiteDown", quiet="ServiceFailsOften", up=0, served=False)
 def site_incident_flapping(scene: Scene) -> None:
     """The active site fails for eight seconds, works for seven, and so on."""
     sites = TwoSites(scene)
