@@ -28,7 +28,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
                      "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
                      "pg-advice-hung-last-member"),
                     "Only a session from before the fault still works. Without it, the exporter pages that it is blind."),
-    "pg-upgraded": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
+    "pg-empty-successor": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
     "redis-often-down": "The outages are over when that exporter returns.",
     "redis-older-snapshot": "The lost writes were made while that exporter was stopped.",

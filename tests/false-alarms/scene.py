@@ -30,6 +30,8 @@ SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
 LONGEST_FOR_SECONDS = 1800
 SLOWEST_RULES_SECONDS = 65  # It spans an evaluation of every group.
+# A new Prometheus writes the series ALERTS only from a group's third evaluation, and another group may read it a minute later.
+FIRST_ALERTS_SERIES_SECONDS = 250
 
 
 def reports_of(exporter: Exporter) -> list[dict[str, Any]]:
@@ -93,6 +95,7 @@ class Scene:
             self.restarted = self._start_exporter(config, port=None)
         rules = write_rules(self.observer, thresholds or {})
         self.prometheus = Prometheus(self.observer, watching([self.exporter, *beside], rules, scrape_seconds))
+        self.prometheus_started = time.monotonic()
         if healthy:
             until("the exporters report the service as up",
                   lambda: all(map(sees_service_up, filter(None, (self.exporter, self.restarted)))), 60)
@@ -243,9 +246,13 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         # Rules that ran before the first scrape have missed the exporter, until their next evaluation.
         predates_scrape = now < began + SLOWEST_RULES_SECONDS and any(each.name.endswith("NoExporter") for each in seen.alerts)
         due = min(end, right_since + QUICK_HOLD_SECONDS) if ends_early else end
+        violations = properties.violations(name, seen, chosen.expected.is_cache)
         # The rules and the further exporters follow the status with a delay.
-        is_settling = is_right and properties.violations(name, seen, chosen.expected.is_cache) and now < due + SLOWEST_RULES_SECONDS
-        if now >= due and not (awaits_firing or predates_scrape or is_settling):
+        is_settling = is_right and violations and now < due + SLOWEST_RULES_SECONDS
+        # Until then, an exporter's ticket cannot see that a cause's own alert is pending.
+        has_early_ticket = now < scene.prometheus_started + FIRST_ALERTS_SERIES_SECONDS and any(
+            each.name.endswith("NeedsAttention") and each.name not in seen.declared for each in seen.alerts)
+        if now >= due and not (awaits_firing or predates_scrape or is_settling or has_early_ticket and (violations or not is_right)):
             break
         time.sleep(4 if ends_early or now >= end else end - now)
     if scene.operator:
