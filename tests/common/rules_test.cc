@@ -156,6 +156,14 @@ TEST(Rules, VerdictsRenderNothing) {
   }
 }
 
+// A cause inside a function would enter the catalogue only once it is used.
+TEST(Rules, CausesAreDefinedAtNamespaceScope) {
+  for (auto& source : All()) {
+    if (!source.In("exporters")) continue;
+    for (auto& line : source.lines) EXPECT_EQ(line.find("static const Cause "), line.npos) << source.path << ": " << line;
+  }
+}
+
 // The folders of an exporter form layers: no folder includes another that includes it, directly or through a third.
 // The files beside the folders are left out, because they are both the shared types and the wiring.
 TEST(Rules, FoldersOfAnExporterHaveNoIncludeCycle) {
