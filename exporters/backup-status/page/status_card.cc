@@ -415,8 +415,6 @@ std::string FailureReasonOf(const BackupSnapshot& backup) {
       return file.file.name + " is " + FileStateWords(file.state) + (NoteOf(file).empty() ? "" : ": " + NoteOf(file)) +
              ".";
     case LastRun::kMissingDatabase:
-      if (backup.running == true)
-        return "The run is still active, and has completed nothing newer than " + file.file.name + ".";
       return "There is nothing newer than " + file.file.name + ", which used to be part of every run.";
     case LastRun::kDamagedPages:
       return "pgBackRest found pages with wrong checksums.";

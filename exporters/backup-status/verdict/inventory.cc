@@ -181,7 +181,10 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
     const BackupFile& file = listing->files[i];
     if (const KnownFiles::Known* known = tracker.known().Find(file)) {
       listed.insert(known);
-      items.push_back(ItemOf(file, &known->finding, known->finding.state, known->keys, true));
+      // At a start, the file may have been read before the report showed that its run is still active.
+      const bool is_of_active_run = run != nullptr && run->running() && file.modified >= run->started;
+      items.push_back(is_of_active_run ? ItemOf(file, nullptr, FileState::kWriting, known->keys, true)
+                                       : ItemOf(file, &known->finding, known->finding.state, known->keys, true));
     } else {
       const NameKeys& keys = inventory.unread_keys.emplace_back(KeysOf(options.files.names, file.name));
       items.push_back(ItemOf(file, tracker.FailedAttempt(file), tracker.StateOfUnknown(file, run, now), keys, true));

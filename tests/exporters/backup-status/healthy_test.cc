@@ -23,7 +23,7 @@ TEST(SlowRun, IsNotMissedWhileItsFileGrows) {
     for (std::size_t i = 0; i + 1 < files.size(); ++i) w.Read(48.2, files[i]);
     auto alert_after = [&](double hours, double hours_of_growth) {
       files.back() = DumpOf("shop", 2, hours_of_growth);
-      w.Run(48 + hours, {.started = Unix(48)});
+      w.Run(48 + hours, {.started = Unix(48.15)});
       w.List(48 + hours, "disk", files);
       return w.Card(48 + hours).runbook;
     };

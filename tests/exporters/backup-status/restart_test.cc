@@ -23,13 +23,16 @@ TEST(Restart, AHangingRunStaysOverdueWithoutState) {
 }
 
 TEST(Restart, TheFileOfAHangingRunIsNoBackup) {
-  Watched w;
-  BackupFile empty = FileOf(6, 0);
-  empty.modified = empty.start;
-  w.Run(8, {.started = empty.start, .last_success = FileOf(0).modified});
-  w.List(8, "disk", {FileOf(0), empty});
-  w.Read(8, FileOf(0));
-  EXPECT_EQ(w.Card(8).runbook, "BackupMissed");
+  for (const bool is_read_before_report : {false, true}) {
+    Watched w;
+    BackupFile empty = FileOf(6, 0);
+    empty.modified = empty.start;
+    w.List(8, "disk", {FileOf(0), empty});
+    w.Read(8, FileOf(0));
+    if (is_read_before_report) w.Read(8, empty, FileState::kEmpty);
+    w.Run(8, {.started = empty.start, .last_success = FileOf(0).modified});
+    EXPECT_EQ(w.Card(8).runbook, "BackupMissed") << is_read_before_report;
+  }
 }
 
 TEST(Restart, AFileThatIsNeverReadStaysAFault) {
