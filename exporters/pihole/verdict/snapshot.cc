@@ -1,0 +1,140 @@
+// Diagnoses the Pi-holes at one moment, from what verdict.cc has collected.
+#include <algorithm>
+
+#include "exporters/pihole/verdict/verdict.h"
+
+namespace {
+
+// It outlasts the pause after a login that a crash has interrupted.
+constexpr Duration kApiRecovery = std::chrono::seconds(90);
+
+Resolving CountResolving(const auto& snapshots) {
+  Resolving count;
+  for (const PiholeSnapshot& each : snapshots) {
+    if (each.fails_to_resolve())
+      ++count.no;
+    else if (each.resolves.IsYes())
+      ++count.yes;
+    else
+      ++count.unknown;
+  }
+  return count;
+}
+
+BehindRoute BehindRouteOf(const std::vector<PiholeSnapshot>& piholes) {
+  BehindRoute behind;
+  for (const PiholeSnapshot& pihole : piholes) {
+    behind.a_pihole_resolves = behind.a_pihole_resolves || pihole.resolves.IsYes();
+    if (!pihole.passes_ads || pihole.diagnoses.empty()) continue;
+    const Cause& fault = pihole.diagnoses.at(0).fault();
+    if (behind.unfiltered == nullptr || fault.level > behind.unfiltered->level) behind.unfiltered = &fault;
+  }
+  return behind;
+}
+
+std::optional<Diagnosis> RepeatedOutagesOf(const Service& service, const Now& now) {
+  const std::optional<Found> found = service.RepeatedOutages(now);
+  if (!found) return std::nullopt;
+  return Diagnosis{.cause = found->cause == &kDnsOftenDown ? &kDnsOftenDown : &kFailsRepeatedly,
+                   .detail = found->detail};
+}
+
+}  // namespace
+
+CauseFacts Piholes::CauseFactsOf(const Watched& watched, const Now& now) const {
+  const Instant at = now.at;
+  CauseFacts facts;
+  facts.state = StateOfWatched(watched, at);
+  facts.known = watched.dns.Known(at);
+  facts.known.api = watched.api.state(at);
+  facts.known.blocking = watched.api.blocking(at);
+  facts.resolves = watched.Resolves(at);
+  facts.upstream = watched.dns.Upstream(at);
+  facts.upstreams = watched.dns.upstreams();
+  facts.refused_routers = watched.warnings.RefusedRouters(at);
+  facts.was_polled = watched.polled.has_value();
+  facts.unsent = watched.unsent;
+  facts.refuses_us = watched.dns.refuses_us();
+  facts.never_responded = !facts.known.answered && watched.dns.Resolves(at).IsUnknown();
+  facts.api_reached = watched.api.reached();
+  const Duration state_age = FromSeconds(now.unix_seconds - watched.state_since_unix_seconds);
+  const bool is_recovering = watched.service.RecentDowntime(now).outages > 0 &&
+                             state_age < std::max(kApiRecovery, HoldsFor(options_.intervals.fast));
+  facts.may_have_crashed = is_recovering || watched.unconfirmed_api_failure;
+  facts.lists_empty = watched.api.ListsAreEmpty(at);
+  facts.lists_unreadable = watched.api.ListsAreUnreadable(at);
+  facts.default_group_off = watched.api.DefaultGroupIsOff(at);
+  facts.is_paused = now.unix_seconds - watched.blocking_off_unix_seconds.value_or(now.unix_seconds) <=
+                    options_.objectives.blocking_off_seconds;
+  facts.degradation = DegradationOf(watched, at);
+  facts.blocks_everything = watched.blocks_everything;
+  return facts;
+}
+
+Upkeep Piholes::UpkeepOf(const std::string& pihole, const ApiFacts& facts, const Now& now) const {
+  const ApiSnapshot& api = facts.snapshot();
+  const PiholeObjectives& objectives = options_.objectives;
+  Upkeep upkeep;
+  upkeep.api_path_fails = facts.KeepsFailing("/api/info/messages", now.at) || facts.KeepsFailing("/api/config", now.at);
+  upkeep.drift = drift_.Overdue(pihole, objectives.drift_seconds, now);
+  if (const QuerySummary* summary = api.summary.Fresh(now.at); summary != nullptr && summary->gravity_update_unix)
+    upkeep.lists_old = now.unix_seconds - *summary->gravity_update_unix > objectives.gravity_age_seconds;
+  upkeep.failing_lists = facts.FailingLists(now.at);
+  if (api.seats.Fresh(now.at) != nullptr && api.seats_max.Fresh(now.at) != nullptr)
+    upkeep.few_sessions_left = api.seats.value->valid > *api.seats_max.value * objectives.seats_ratio;
+  return upkeep;
+}
+
+PiholeSnapshot Piholes::SnapshotOf(const PiholeOptions& options, const Watched& watched, const Now& now) const {
+  CauseFacts facts = CauseFactsOf(watched, now);
+  facts.upkeep = UpkeepOf(options.name, watched.api, now);
+  const std::optional<PiholeState> state = facts.state;
+  const Tri resolves = facts.resolves;
+  return {
+      .name = options.name,
+      .dns_server = options.dns,
+      .service = watched.service,
+      .state = state,
+      .state_since_unix_seconds =
+          state == watched.state ? std::optional(watched.state_since_unix_seconds) : std::nullopt,
+      .diagnoses = DiagnosesOf(facts),
+      .repeated_outages = RepeatedOutagesOf(watched.service, now),
+      .error = watched.error,
+      .resolves = resolves,
+      .filters = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kPassed,
+      .passes_ads = resolves.IsYes() && facts.known.blocked == ProbeOutcome::kNotBlocked,
+      .degradation = facts.degradation,
+      .lists_incomplete = watched.lists_incomplete_since.has_value(),
+      .polled = watched.polled,
+      .upstreams = watched.upstreams.Upstreams(options.upstreams, now.at),
+      .dns = watched.dns,
+      .api = watched.api,
+      .cache = watched.cache,
+  };
+}
+
+PiholesSnapshot Piholes::Snapshot(const Now& now) const {
+  PiholesSnapshot snapshot{
+      now, all_, Tri(all_.Summary(now).up), {}, drift_, options_.drift.reference, options_.objectives};
+  for (auto& options : options_.piholes)
+    snapshot.piholes.push_back(SnapshotOf(options, piholes_.at(options.name), now));
+  const BehindRoute behind = BehindRouteOf(snapshot.piholes);
+  for (auto& options : options_.routes) {
+    const Watched& watched = routes_.at(options.name);
+    RouteSnapshot route{SnapshotOf(options, watched, now), *watched.route};
+    route.diagnoses = DiagnoseRoute(route.diagnoses, route.state, route.resolves, behind);
+    snapshot.routes.push_back(std::move(route));
+  }
+  const bool has_polled = std::ranges::all_of(snapshot.piholes, [](auto& pihole) { return pihole.polled.has_value(); });
+  if (has_polled) snapshot.cause = CauseOfAll(CountResolving(snapshot.piholes), CountResolving(snapshot.routes));
+  const auto is_unknown = [](const PiholeSnapshot* each) { return each->resolves.IsUnknown(); };
+  if (!has_polled && std::ranges::all_of(snapshot.FacingClients(), is_unknown)) snapshot.cause = &kOutageUnnoticed;
+  snapshot.several_down = several_down_.At(now.at);
+  const auto pages = [&](const Service* service) {
+    const std::optional<Found> fault = service->RepeatedOutages(now);
+    return fault && fault->cause == &kDnsOftenDown;
+  };
+  if (std::ranges::none_of(Services(), pages)) snapshot.several_down_causes.often = &kSeveralOftenDown;
+  snapshot.duplicates.assign(duplicates_.begin(), duplicates_.end());
+  return snapshot;
+}
