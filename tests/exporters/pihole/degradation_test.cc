@@ -280,6 +280,7 @@ TEST_F(FtlWarnings, TheLimitOfTheOnlyClientIsAnOutageUntilItsQueriesAreAccepted)
   Run(3600);
   EXPECT_EQ(State(), "0 router_rate_limited");
   EXPECT_EQ(StatusReport(piholes_.Snapshot(NowAt(at_))).now.title, "DNS is down");
+  EXPECT_GT(piholes_.Snapshot(NowAt(at_)).all.RecentDowntime(NowAt(at_)).ratio, 0.95);
   accepted_at_.reset();
   Run(45);
   EXPECT_EQ(State(), "1");
