@@ -3,9 +3,11 @@ import time
 from typing import Any, Optional
 
 from rig.certificates import Authority
+from rig.exporter import Exporter
 from rig.patroni import SHORT_TIMEOUTS, WRITE_PORT, Cluster
 from rig.postgres import (PASSWORD, POOLER_PORT, TRUST, Postgres, Settings, add_pgbouncer, hold_sessions, members_entry,
                           postgres_config, sql, sql_in_background, tls_settings)
+from rig.proxies import add_haproxy
 from rig.waiting import http, repeat, until
 from scene import Scene, setup
 
@@ -405,6 +407,38 @@ def pg_healthy_new_authority(scene: Scene) -> None:
     authority.issue(server.host)
     server.sql("select pg_reload_conf()")
     scene.client = server.writer(persistent=False, sslmode="verify-full", sslrootcert=authority.file)
+
+
+@setup(warns="PostgresTargetSilent", cause="target_silent", up=1, seconds=100)
+def pg_incident_haproxy_denies_exporter(scene: Scene) -> None:
+    """HAProxy's statistics get a password that the exporter does not have."""
+    def serve_statistics(login: str) -> None:
+        add_haproxy(proxy, f"""defaults
+  timeout client 1m
+  timeout server 1m
+  timeout connect 5s
+listen stats
+  mode http
+  bind *:7000
+  stats uri /
+  {login}
+listen primary
+  bind *:5000
+  server db1 {server.address}:5432 check""")
+
+    server, proxy = Postgres(scene.machine("db1", "postgres")), scene.machine("proxy")
+    serve_statistics("")
+    watch(scene, server, haproxy=[{"url": f"http://{proxy.address}:7000/;csv"}])
+    serve_statistics("stats auth admin:secret")
+
+
+@setup(pages="PostgresArchiverFailing", cause="archiving_fails", up=1, seconds=100)
+def pg_incident_archiving_fails_unscraped(scene: Scene) -> None:
+    """Archiving fails, and an exporter that nothing scrapes shows it on its status page too."""
+    server = single(scene, {"archive_mode": "on", "archive_command": "false"})
+    unscraped = Exporter(scene.observer, f"{scene.network.build}/postgres-ha-exporter", postgres_config(members_entry(server)))
+    server.sql("select pg_switch_wal()")
+    until("its status page shows the fault", lambda: "archiving of WAL fails" in unscraped.get("/report"), 70, pause=2)
 
 
 # Standbys that only the exporter cannot reach

@@ -149,8 +149,8 @@ def use_up_transaction_ids(scene: Scene) -> None:
     until("the server runs again", lambda: sql("a", "SELECT 1"), 60)
 
 
-def upgrade(scene: Scene) -> None:
-    """Imitates a major upgrade: the standby becomes the primary of a new data set, and the old primary is still down."""
+def wipe_standby(scene: Scene) -> None:
+    """The standby becomes the primary of a new data set, while the old primary is down."""
     for name in "ab":
         scene[name].kill("postgres")
     scene["b"].run("rm", "-rf", "data")
@@ -215,8 +215,8 @@ add(
     setup("pg-way-dropped", "our packets to the members are dropped, clients go on", behind_proxies,
           close_ways("blackhole")),
     setup("pg-way-refused", "the members' ports are closed for us alone", behind_proxies, close_ways("refuse")),
-    setup("pg-upgraded", "the standby leads after pg_upgrade, the old primary is not back",
-          servers(*PAIR), upgrade),
+    setup("pg-empty-successor", "SICK: the primary is gone, and the standby leads with an empty directory",
+          servers(*PAIR), wipe_standby, alerts="PostgresDataLost"),
     # An exporter that cannot poll must raise only the alert for that.
     setup("pg-expired", "our password expires while our session is open", servers(*PAIR), expire),
     setup("pg-wrong-password", "our password is wrong", servers(*PAIR, password="wrong"),
