@@ -2,8 +2,10 @@
 import contextlib
 import functools
 import time
+from dataclasses import replace
 from typing import Any, Sequence
 
+from judge import Expected
 from rig.redis import NAME, NODE_PORT, RedisDeployment, Settings, add_redis, ask, ask_sentinel, connect
 from rig.redis_client import Refused
 from rig.waiting import repeat, until
@@ -198,8 +200,8 @@ add(
     setup("redis-sentinel-killed", "one of three Sentinels is gone", deployment(), kill("s2")),
     setup("redis-slow", "the master takes 0.7 s for each command, and every write",
           deployment(all_nodes="enable-debug-command yes"), slow_down),
-    setup("redis-retired", "the Sentinels were told to forget it, then its servers end", deployment(), retire,
-          up=None),
+    replace(setup("redis-retired", "the Sentinels were told to forget it, then its servers end", deployment(), retire),
+            expected=Expected(up=None, quiet="RedisNeedsAttention")),
     setup("redis-foreign", "a dead replica's address belongs to somebody else's Redis", deployment(),
           give_address_away("r2")),
     setup("redis-foreign-master", "a dead master's address belongs to somebody else's Redis", deployment(),
