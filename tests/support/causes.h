@@ -40,7 +40,3 @@ inline int ExpectRunbooksToSay(const std::string& otherwise, std::initializer_li
   }
   return static_cast<int>(causes.size());
 }
-
-inline int ExpectRunbooksToSay(const char* /*source_file*/, const char* otherwise) {
-  return ExpectRunbooksToSay(otherwise);
-}
