@@ -827,122 +827,127 @@ groups:
           )
 
       # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share, which older exporters lack. The last part is for repeated outages. An exporter
-      # inside a site cannot see whether users reach it. It counts only while no exporter outside has a result. The lowest
-      # values count, because the other exporters may have network problems of their own. Thresholds: site:failure_ratio =
-      # 0.05, site:recent_failure_seconds = 75, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - alert: SiteRequestsFail
+      # the value is the measured share, which older exporters lack. An exporter inside a site cannot see whether users reach
+      # it. It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
+      # site:recent_failure_seconds = 75.
+      - record: site:single_failures:ratio
         expr: >-
           (
-            (
-              (
-                min by (namespace, env, environment, team, target_site) (
-                  label_replace(
-                    ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
-                    and time() - timestamp(ha_downtime_ratio) < 90,
-                    "target_site", "$1", "scope", "(.+)/public"
-                  )
-                )
-                or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
-              )
-              and (
-                min by (namespace, env, environment, team, target_site) (
-                  site_failure_low_ratio and time() - timestamp(site_failure_low_ratio) < 90
-                ) > 0.05
-              )
-              unless (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
-                    )
-                  )
-                ) == 0
-              )
-              unless on (namespace, env, environment, team, target_site) (
-                label_replace(
-                  min by (namespace, env, environment, team, scope) (
-                    ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
-                  ) > 75,
-                  "target_site", "$1", "scope", "(.+)/public"
-                )
-                unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90,
+                "target_site", "$1", "scope", "(.+)/public"
               )
             )
-            or max by (namespace, env, environment, team, target_site) (
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and time() - timestamp(ha_downtime_ratio) < 90
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      site:failing_again and time() - timestamp(site:failing_again) < 90
-                      and (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
-                        )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
+            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
+          )
+          and (
+            min by (namespace, env, environment, team, target_site) (
+              site_failure_low_ratio and time() - timestamp(site_failure_low_ratio) < 90
+            ) > 0.05
+          )
+          unless (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            label_replace(
+              min by (namespace, env, environment, team, scope) (
+                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
+              ) > 75,
+              "target_site", "$1", "scope", "(.+)/public"
+            )
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+          )
+
+      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - record: site:often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  and time() - timestamp(ha_downtime_ratio) < 90
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (
+                    site:failing_again and time() - timestamp(site:failing_again) < 90
+                    and (
+                      (
+                        min by (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                        ) > 0.05 > 0
+                      )
+                      unless (
+                        min by (namespace, env, environment, team, service, scope) (
+                          ha_recent_outages{service=~"site.*",exported_service=""}
+                        ) <= 0
                       )
                     )
-                    or (
+                  )
+                  or (
+                    label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1", "target_site", "(.+)"
+                    )
+                    or label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1/public", "target_site", "(.+)"
+                    )
+                  )
+                  or (
+                    (
                       label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
                         "scope", "$1", "target_site", "(.+)"
                       )
                       or label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
                         "scope", "$1/public", "target_site", "(.+)"
                       )
                     )
-                    or (
+                    and on (namespace, env, environment, team, scope) (
                       (
-                        label_replace(
-                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                          "scope", "$1", "target_site", "(.+)"
-                        )
-                        or label_replace(
-                          ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                          "scope", "$1/public", "target_site", "(.+)"
-                        )
+                        min by (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                        ) > 0.05 > 0
                       )
-                      and on (namespace, env, environment, team, scope) (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
-                        )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
+                      unless (
+                        min by (namespace, env, environment, team, service, scope) (
+                          ha_recent_outages{service=~"site.*",exported_service=""}
+                        ) <= 0
                       )
                     )
                   )
-                ),
-                "target_site", "$1", "scope", "(.+?)(/public)?"
-              )
+                )
+              ),
+              "target_site", "$1", "scope", "(.+?)(/public)?"
             )
+          )
+
+      - alert: SiteRequestsFail
+        expr: >-
+          (
+            (site:single_failures:ratio and time() - timestamp(site:single_failures:ratio) < 90)
+            or (site:often_down:ratio and time() - timestamp(site:often_down:ratio) < 90)
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"SitesDown|SiteOftenDown",alertstate="firing"}
@@ -1102,68 +1107,69 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
-      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
+      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
       # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - record: site:check_often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      and (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                    or
+                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
+                    or (
+                      label_join(
+                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
+                        "scope", "/", "target_site", "check"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0.05 > 0
+                        )
+                        unless (
+                          min by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "([^/]+)/(.+)"
+              ),
+              "check", "$2", "scope", "([^/]+)/(.+)"
+            )
+          )
+
+      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteCheckDown
         expr: >-
           (
-            max by (namespace, env, environment, team, target_site, check) (
-              label_replace(
-                label_replace(
-                  max by (namespace, env, environment, team, scope) (
-                    min by (namespace, env, environment, team, service, scope) (
-                      ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                      and time() - timestamp(ha_downtime_ratio) < 90
-                      and on (namespace, env, environment, team, job, instance, service, scope)
-                        ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      (
-                        site:failing_again and time() - timestamp(site:failing_again) < 90
-                        and (
-                          (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0.05 > 0
-                          )
-                          unless (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
-                      or
-                        label_join(
-                          ALERTS{alertname="SiteCheckDown",alertstate="firing"},
-                          "scope", "/", "target_site", "check"
-                        )
-                      or (
-                        label_join(
-                          ALERTS{alertname="SiteCheckDown",alertstate="pending"},
-                          "scope", "/", "target_site", "check"
-                        )
-                        and on (namespace, env, environment, team, scope) (
-                          (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0.05 > 0
-                          )
-                          unless (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
-                    )
-                  ),
-                  "target_site", "$1", "scope", "([^/]+)/(.+)"
-                ),
-                "check", "$2", "scope", "([^/]+)/(.+)"
-              )
-            )
+            (site:check_often_down:ratio and time() - timestamp(site:check_often_down:ratio) < 90)
             or (
               (
                 max by (namespace, env, environment, team, target_site, check) (

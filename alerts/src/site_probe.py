@@ -448,11 +448,11 @@ RULES: list[Rule] = [
             DNS, or repair the server behind it.""",
         dashboard=FAILOVER),
     *failing_again(FILE, "site_check"),
-    alert(
-        "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
+    record(
+        "site:single_failures:ratio",
         why="""
             Single failures between successes point to one broken server of several. The lower bound of their share decides,
-            and the value is the measured share, which older exporters lack. The last part is for repeated outages.""",
+            and the value is the measured share, which older exporters lack.""",
         expr="""
             (
               min by (target_site) (label_replace(
@@ -465,8 +465,11 @@ RULES: list[Rule] = [
               label_replace(
                 min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
                 > scalar(site:recent_failure_seconds), "target_site", "$1", "scope", "(.+)/public")
-              unless on (target_site) ALERTS{alertname="SiteRequestsFail"})
-            or """ + share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site"),
+              unless on (target_site) ALERTS{alertname="SiteRequestsFail"})"""),
+    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site")),
+    alert(
+        "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
+        expr="site:single_failures:ratio or site:often_down:ratio",
         summary="""
             {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
             served""" + why_some_fail("$labels.target_site"),
@@ -573,11 +576,12 @@ RULES: list[Rule] = [
             responses for longer than their TTL, or has its own entry for the name.""",
         dashboard=FAILOVER),
 
+    record("site:check_often_down:ratio", share_of_check("SiteCheckDown")),
     alert(
         "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
-        expr=f"""
+        expr="""
             (
-              {share_of_check("SiteCheckDown")}
+              site:check_often_down:ratio
               or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages
             )
             unless on (target_site) site:up == 0""",

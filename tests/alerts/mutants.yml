@@ -928,9 +928,9 @@
 - {rule: SiteAddressDown, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteAddressDown, name: beside SiteDown,
    old: "unless on (target_site) site:up == 0", new: ""}
-- {rule: SiteRequestsFail, name: one observer is enough, old: min by, new: max by}
-- {rule: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
-- {rule: SiteRequestsFail, name: beside SiteDown,
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: one observer is enough, old: min by, new: max by}
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: beside SiteDown,
    old: "unless on (target_site) site:up == 0", new: ""}
 - {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
@@ -1043,8 +1043,8 @@
 - {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any share, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any number of outages,
    old: "<= scalar(site:repeated_outages)", new: "< 0"}
-- {rule: SiteCheckDown, name: a pause restarts the wait, old: 'alertstate="pending"', new: 'alertstate="none"'}
-- {rule: SiteRequestsFail, name: after the failures have ended, old: "> scalar(site:recent_failure_seconds)", new: "> 1e9"}
+- {rule: "site:check_often_down:ratio", alert: SiteCheckDown, name: a pause restarts the wait, old: 'alertstate="pending"', new: 'alertstate="none"'}
+- {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: after the failures have ended, old: "> scalar(site:recent_failure_seconds)", new: "> 1e9"}
 - {rule: "site:unreported_faults", alert: SiteNeedsAttention, name: a check that another observer judges,
    old: "SiteCheckUnknown|SiteNobodyLooking", new: none}
 - {rule: PiholeDegraded, name: one observer is enough, old: min by, new: max by}
