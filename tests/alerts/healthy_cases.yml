@@ -37,6 +37,8 @@ false-alarms/dns_incidents.py:
   dns_healthy_replica_ignores_exporter: [PiholeNobodyLooking]
 false-alarms/site_advice.py:
   site_advice_link_restarts: [SiteLinkDown]
+false-alarms/site_repeated_incidents.py:
+  site_healthy_check_three_restarts: [SiteCheckDown]
 false-alarms/site_incidents.py:
   site_incident_secondary_late: [SiteUnreachable, SiteClientsNotServed]
   site_healthy_slow_page: [SiteCheckDown]
