@@ -18,6 +18,8 @@ from rig.waiting import until
 
 # They describe the file, or the moment at which it was saved.
 NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "first_fail_ago", "last_fail_ago", "last_ok_ago")
+# The value of each of these keys is now somewhere below another key of the same object.
+MOVED = {"lost_unix_seconds": "losses"}
 TOLERANCE = 0.01
 YEAR = 365 * 86400
 
@@ -40,11 +42,21 @@ def as_of_now(state: dict[str, Any]) -> dict[str, Any]:
     return {**moved(state), "boot_id": "another"}
 
 
+def values_below(value: Any) -> list[Any]:
+    if not isinstance(value, (dict, list)):
+        return [value]
+    return [leaf for member in (value.values() if isinstance(value, dict) else value) for leaf in values_below(member)]
+
+
 def lost_facts(old: Any, new: Any, path: str = "") -> Iterator[str]:
     """Yields what `old` has and `new` lacks. An item of a list may have moved, and a list may have grown."""
     if isinstance(old, dict):
+        members = new if isinstance(new, dict) else {}
         for key in old.keys() - NO_FACTS:
-            yield from lost_facts(old[key], new.get(key) if isinstance(new, dict) else None, f"{path}.{key}")
+            if key in MOVED:
+                yield from lost_facts([old[key]], values_below(members.get(MOVED[key])), f"{path}.{MOVED[key]}")
+            else:
+                yield from lost_facts(old[key], members.get(key), f"{path}.{key}")
     elif isinstance(old, list):
         candidates = new if new and isinstance(new, list) else [None]
         for item in old:
