@@ -227,7 +227,8 @@ def backup_second_job(scene: Scene) -> None:
     server.host.run("sh", "-c", f"kill -STOP {archiver}")
     server.host.add_service("full", wrapped(server, *pgbackrest(server, "--type=full", "--archive-timeout=1500", "backup")))
     until("the full backup runs", lambda: server.sql("select 1 from pg_stat_activity where application_name ~ 'backup'"))
-    status = server.host.run("sh", "-c", '"$@" >incr.log 2>&1; echo $?', "-", *wrapped(server, *pgbackrest(server, "--type=incr", "backup")))
+    second_job = wrapped(server, *pgbackrest(server, "--type=incr", "backup"))
+    status = server.host.run("sh", "-c", '"$@" >incr.log 2>&1; echo $?', "-", *second_job)
     assert status.strip() == "50", server.host.read("incr.log")
 
 

@@ -17,7 +17,7 @@ std::vector<Forecast> ForecastsOf(const BackupSnapshot& backup, const Now& now) 
       list.Met(kName, evidence, observed);
       list.ExpectNoFailover(evidence);
       if (backup.options.wal) list.Assume("The WAL archive of " + name + " remains, if these backups need it.");
-    } else if (backup.options.places.empty()) {
+    } else if (backup.options.places.empty() && remaining.has_valid_backup.IsUnknown()) {
       list.Unknown(kName, "No backup of " + name + " is known outside its repository.",
                    backup.options.stored_on.empty()
                        ? "Name the repository's machine under the key stored_on."

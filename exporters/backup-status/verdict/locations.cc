@@ -96,8 +96,10 @@ Tri HasValidFile(const std::vector<Item>& items, const std::vector<PlaceSnapshot
 
 std::vector<LossScenario> ScenariosOf(const std::vector<Item>& items, const NewestRun& run,
                                       const BackupSnapshot& snapshot) {
-  // A tool may have further repositories, and does not report where they are.
-  const Tri repository_remains = snapshot.options.HasRepository() ? Tri() : Tri(false);
+  // A tool may have further repositories, and does not report where they are. pgBackRest at least counts them.
+  const bool is_only_repository = snapshot.places.empty() && !snapshot.options.stored_on.empty() &&
+                                  snapshot.pgbackrest && snapshot.pgbackrest->is_readable.size() == 1;
+  const Tri repository_remains = snapshot.options.HasRepository() && !is_only_repository ? Tri() : Tri(false);
   const bool has_valid_file = HasValidFile(items, snapshot.places, ~PlaceSet()).IsYes();
   std::vector<LossScenario> scenarios;
   for (const auto& [what, failure] : FailuresOf(LocationsOf(snapshot.options, has_valid_file))) {

@@ -9,6 +9,7 @@
 #include "exporters/backup-status/eyes/manifests.h"
 #include "exporters/backup-status/eyes/pgbackrest_eye.h"
 #include "exporters/backup-status/eyes/source.h"
+#include "exporters/backup-status/forecast/forecast.h"
 #include "tests/exporters/backup-status/replay.h"
 #include "tests/support/files.h"
 #include "tests/support/wait.h"
@@ -228,6 +229,16 @@ TEST(Pgbackrest, AJobThatFindsTheLockHeldFailsOnlyIfNoOtherWorks) {
     w.Pgbackrest(1.03, {{}, {BackupAt(0)}, is_running});
     EXPECT_EQ(w.Card(1.03).runbook, alert);
   }
+}
+
+TEST(Pgbackrest, TheLossOfItsOnlyRepositoryIsNotUnknown) {
+  auto after_loss = [](std::map<int, bool> repositories) {
+    Watched w("backups: [{name: a, stored_on: nas, pgbackrest: {stanza: a}}]");
+    w.Pgbackrest(1, {{}, {BackupAt(0)}, false, std::move(repositories)});
+    return ForecastsOf(w.backup.Snapshot(HourNow(1)), HourNow(1)).at(0).after;
+  };
+  EXPECT_EQ(after_loss({{1, true}}), After::kByHand);
+  EXPECT_EQ(after_loss({{1, true}, {2, true}}), After::kUnknown);
 }
 
 TEST(Pgbackrest, AWipedRepositoryLeavesNoBackup) {
