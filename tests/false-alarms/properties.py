@@ -31,14 +31,15 @@ RESTART_EXCEPTIONS: dict[str, str] = {
     "pg-empty-successor": "Without the order of events, the new primary may be a standby that was wiped before the leader failed.",
     "kubernetes-pods-come-and-go": "The leader has moved and DNS fails, so that exporter finds no server, as any new client.",
     "redis-often-down": "The outages are over when that exporter returns.",
-    "redis-older-snapshot": "The lost writes were made while that exporter was stopped.",
+    **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots"),
+                    "The lost writes were made while that exporter was stopped."),
 }
 ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for their role's only session."}
 FIRST_START_EXCEPTIONS: dict[str, str] = {
     "kubernetes-zalando": "Neither Patroni nor DNS lists the failed member any more, and no number of members is configured.",
     "redis-older-snapshot": "The servers keep no sign of the lost writes.",
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",
-                     "pg-data-empty-volume", "pg-data-older-copy", "pg-data-empty-upgrade", "pg-data-dropped"),
+                     "redis-data-killed-between-snapshots", "pg-data-empty-volume", "pg-data-older-copy", "pg-data-empty-upgrade", "pg-data-dropped"),
                     "The server keeps no sign of the data that it had."),
     "redis-often-down": "The outages are over when that exporter starts.",
     "backup-rotated-away": "No file of the usual size is left.",
