@@ -192,7 +192,7 @@ const Cause kFlushed{
     FaultLevel::kDefect,
     kNeedsAttention};
 const Cause kEvicted{"evicted", "it evicted keys in the last hour that must last according to the key persistence",
-                     "Raise maxmemory if its host has the memory. If it is a cache, set persistence: none.",
+                     "Raise maxmemory if its host has the memory. If it also holds a cache, give that its own server.",
                      "RedisMemoryNearLimit", FaultLevel::kDefect};
 const Cause kListedTwice{
     "listed_twice",

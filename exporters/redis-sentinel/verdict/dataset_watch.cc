@@ -70,6 +70,8 @@ bool WasFlushed(const Dataset& before, const Info& info) {
     const bool is_kept = found != info.databases->end() && found->keys > database.keys / 2;
     const long long permanent = database.keys - std::min(database.expires, database.keys);
     if (!is_kept && permanent > database.keys / 2) return true;
+    // A cache usually has a database other than the first, and the queue beside it may be empty.
+    if (!is_kept && database.number != 0 && permanent <= database.keys / 100) continue;
     if (database.keys > 0) (is_kept ? any_kept : any_flushed) = true;
     (is_kept ? kept_permanent : flushed_permanent) += static_cast<double>(permanent);
   }

@@ -130,6 +130,8 @@ TEST(Durability, OnlyTheFlushOfACacheBesideTheRealDataIsQuiet) {
       {"a queue beside a larger store", {{0, 2000, 0}, {1, 50, 0}}, {{0, 2000, 0}}, true},
       {"all sessions", {{0, 2000, 2000}}, {}, true},
       {"a cache beside a queue", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, false},
+      {"a cache beside a drained queue", {{1, 2000, 1997}}, {}, false},
+      {"a cache beside a queue of one key", {{0, 1, 0}, {1, 2000, 1997}}, {{0, 1, 0}}, false},
       {"a cache beside sessions", {{0, 50, 50}, {1, 2000, 2000}}, {{0, 50, 50}}, false},
       {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, false}};
   for (const Case& c : cases) {
