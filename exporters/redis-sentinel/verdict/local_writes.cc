@@ -10,6 +10,13 @@ double RemovedKeys(const Info& master) {
          static_cast<double>(master.evicted_keys_total.value_or(0));
 }
 
+// XREADGROUP is one change on the master, but an XCLAIM for each message on its replicas. The master counts the
+// acknowledgement of each, and each XCLAIM takes room in the replication stream.
+double MostClaims(double changes_by_clients, long long replicated_bytes) {
+  constexpr double kMinClaimBytes = 128;
+  return std::max(0.0, std::min(changes_by_clients, static_cast<double>(replicated_bytes) / kMinClaimBytes));
+}
+
 // A replica that is never promoted may be writable on purpose.
 bool IsWritableByMistake(const Info& node) {
   return node.role == Role::kReplica && node.replica_read_only == false && !IsNeverPromoted(node);
@@ -30,10 +37,11 @@ void LocalWrites::Observe(const Info& node, const Info* master, double canary_pe
     period_->on_master = MarkOf(*master, at, at, &period_->on_master);
     if (at - period_->begin < kComparedPeriod) return;
     const auto on_master = static_cast<double>(period_->on_master.changes.value_or(0));
-    const double replicated =
-        node.link_up == false ? 0 : on_master + std::max(0.0, RemovedKeys(*master) - period_->removed_before);
-    const double local = static_cast<double>(period_->on_replica.changes.value_or(0)) - replicated;
     const double by_clients = on_master - canary_per_second * Seconds(at - period_->begin);
+    const double removed = std::max(0.0, RemovedKeys(*master) - period_->removed_before);
+    const double claims = MostClaims(by_clients, period_->on_master.offset_bytes - period_->offset_before_bytes);
+    const double replicated = node.link_up == false ? 0 : on_master + removed + claims;
+    const double local = static_cast<double>(period_->on_replica.changes.value_or(0)) - replicated;
     // Each save hides some of the master's changes.
     const bool is_harmful =
         period_->on_master.saves <= 1 && local >= kMinWrites && kMasterWritesPerLocal * local >= by_clients;
@@ -49,7 +57,7 @@ void LocalWrites::Observe(const Info& node, const Info* master, double canary_pe
     period_ = {.begin = at,
                .on_replica = MarkOf(node, at, at, nullptr),
                .on_master = MarkOf(*master, at, at, nullptr),
-               .removed_before = RemovedKeys(*master)};
+               .removed_before = RemovedKeys(*master), .offset_before_bytes = master->offset_bytes.value_or(0)};
 }
 
 bool LocalWrites::AreHarmful(Instant now) const {

@@ -23,6 +23,7 @@ class LocalWrites {
     Instant begin;
     WriteMark on_replica, on_master;
     double removed_before;
+    long long offset_before_bytes;
   };
 
   std::optional<Period> period_;

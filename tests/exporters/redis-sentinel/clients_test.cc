@@ -634,6 +634,17 @@ TEST_F(KnownCauses, AWritableReplicaPagesOnlyIfItAcceptsALargeShareOfTheWrites) 
   }
 }
 
+TEST_F(KnownCauses, TheClaimsOfConsumerGroupsAreNoWritesToAReplica) {
+  nodes[k2]->replica_read_only = false;
+  // Each second, two groups read and acknowledge 20 new messages.
+  Run(90, [&] {
+    master().unsaved_changes = 62 * second;
+    nodes[k2]->unsaved_changes = 100 * second;
+    for (auto& [name, info] : nodes) info->offset_bytes = 10'000 * second;
+  });
+  EXPECT_EQ(Causes(), k2 + " writable_replica");
+}
+
 TEST_F(KnownCauses, RejectionsCountByTheirShareOfTheWorkFromTheStart) {
   struct Case {
     std::string node, error;
