@@ -83,8 +83,8 @@ absl::StatusOr<PingReplies> ExchangeEchoes(const Socket& socket, bool v6, const 
   std::array<Instant, kTries> sent;
   std::bitset<kTries> answered;
   std::optional<PingReplies> replies;
-  for (unsigned short number = 0; number < (replies ? counted : kTries); ++number) {
-    const std::string request = EchoRequest(v6, number, check.bytes);
+  for (int number = 0; number < (replies ? counted : kTries); ++number) {
+    const std::string request = EchoRequest(v6, static_cast<unsigned short>(number), check.bytes);
     sent.at(number) = Clock::now();
     if (send(socket.fd(), request.data(), request.size(), MSG_NOSIGNAL) < 0 && !replies) {
       if (errno == EMSGSIZE) return absl::UnavailableError(what + ": packets of this size exceed the path MTU");
