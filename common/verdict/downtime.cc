@@ -25,13 +25,16 @@ const Metric kSinceFailure("ha_since_last_failure_seconds", Type::kGauge,
 constexpr Duration kShortestWindow = std::chrono::minutes(10);
 constexpr int kIntervalsPerWindow = 40;
 constexpr int kRememberedWindows = 6;
-constexpr int kTroublesPerWindow = 60;  // It bounds the memory.
+constexpr int kEpisodesPerWindow = 60;  // It bounds the memory.
 
 constexpr std::size_t kOutagesIfOften = 4;
 constexpr double kOftenRatio = 0.24;  // A true quarter must reach it, although polls blur the edges of each outage.
+constexpr double kSampledOutageIntervals = 1.9;
+constexpr int kFailedPollsByChance = 6;
 constexpr std::size_t kOutagesIfLasting = 6;
 constexpr double kLastingRatio = 0.05;
 constexpr int kLastingWindows = 2;
+constexpr int kWindowsIfFewOutages = 4;
 constexpr double kEndsAtPartOfRatio = 0.5;
 
 constexpr Duration kShortestRecovery = std::chrono::minutes(1);
@@ -43,6 +46,7 @@ constexpr double kMaxSavedNumber = 1e7;
 
 void DowntimeWindow::Configure(Duration interval, Duration patience) {
   window_ = std::max(kShortestWindow, kIntervalsPerWindow * interval);
+  interval_ = interval;
   patience_ = patience;
 }
 
@@ -60,29 +64,29 @@ void DowntimeWindow::Add(Instant begin, Instant end, double failed_ratio) {
   const bool continues_outage = last_ && last_->failed_ratio == 1 && failed_ratio == 1;
   const Duration half = (begin - before.begin) / 2;
 
-  if (before.failed_ratio > 0 && !troubles_.empty()) {
-    troubles_.back().failed_seconds += before.failed_ratio * Seconds(half);
-    troubles_.back().end = before.begin + half;
+  if (before.failed_ratio > 0 && !episodes_.empty()) {
+    episodes_.back().failed_seconds += before.failed_ratio * Seconds(half);
+    episodes_.back().end = before.begin + half;
   }
   if (failed_ratio > 0) {
-    if (!continues_outage || troubles_.empty()) BeginOutage(begin - half);
-    troubles_.back().failed_seconds += failed_ratio * Seconds(half);
-    troubles_.back().end = begin;
+    if (!continues_outage || episodes_.empty()) BeginOutage(begin - half);
+    episodes_.back().failed_seconds += failed_ratio * Seconds(half);
+    episodes_.back().end = begin;
   }
   last_ = {begin, end, failed_ratio};
 
-  while (!troubles_.empty() && end - troubles_.front().end > kRememberedWindows * window_) troubles_.pop_front();
+  while (!episodes_.empty() && end - episodes_.front().end > kRememberedWindows * window_) episodes_.pop_front();
   const Frequency frequency = Judge(end);
   if (std::exchange(frequency_, frequency) != frequency) ++revision_;
 }
 
 void DowntimeWindow::BeginOutage(Instant at) {
-  if (!troubles_.empty() && at - troubles_.back().begin < window_ / kTroublesPerWindow) {
-    ++troubles_.back().outages;
+  if (!episodes_.empty() && at - episodes_.back().begin < window_ / kEpisodesPerWindow) {
+    ++episodes_.back().outages;
     return;
   }
-  troubles_.push_back({at, at});
-  if (troubles_.size() >= kOutagesIfOften) ++revision_;  // A few failures are not worth a write to the disk.
+  episodes_.push_back({at, at});
+  if (episodes_.size() >= kOutagesIfOften) ++revision_;  // A few failures are not worth a write to the disk.
 }
 
 // With `typical_rank`, no outage counts for more than twice the one that has this rank by length. So a long outage is
@@ -90,41 +94,62 @@ void DowntimeWindow::BeginOutage(Instant at) {
 double DowntimeWindow::FailedRatio(Instant now, Duration span, std::optional<std::size_t> typical_rank) const {
   double most_seconds = std::numeric_limits<double>::infinity();
   if (typical_rank) {
-    if (troubles_.size() < *typical_rank) return 0;
+    if (episodes_.size() < *typical_rank) return 0;
     std::vector<double> lengths;
-    for (const Trouble& trouble : troubles_) lengths.push_back(trouble.failed_seconds);
+    for (const Episode& episode : episodes_) lengths.push_back(episode.failed_seconds);
     const auto typical = lengths.begin() + static_cast<std::ptrdiff_t>(*typical_rank - 1);
     std::ranges::nth_element(lengths, typical, std::greater());
     most_seconds = 2 * *typical;
   }
   double seconds = 0;
-  for (const Trouble& trouble : troubles_) {
-    const double inside_seconds = Seconds(span - (now - trouble.end));
-    const double length_seconds = Seconds(trouble.end - trouble.begin);
+  for (const Episode& episode : episodes_) {
+    const double inside_seconds = Seconds(span - (now - episode.end));
+    const double length_seconds = Seconds(episode.end - episode.begin);
     if (inside_seconds <= 0) continue;
     const double part = inside_seconds < length_seconds ? inside_seconds / length_seconds : 1;
-    seconds += std::min(most_seconds, part * trouble.failed_seconds);
+    seconds += std::min(most_seconds, part * episode.failed_seconds);
   }
   return std::min(1.0, seconds / Seconds(span));
+}
+
+// Single failed polls are a sample of the requests. In a few polls, their share exceeds a quarter by chance.
+Duration DowntimeWindow::DowntimeByChance() const {
+  double failed_seconds = 0;
+  int outages = 0;
+  for (const Episode& episode : episodes_) {
+    failed_seconds += episode.failed_seconds;
+    outages += episode.outages;
+  }
+  const bool is_sampled = failed_seconds < outages * kSampledOutageIntervals * Seconds(interval_);
+  return is_sampled ? kFailedPollsByChance * interval_ : Duration::zero();
 }
 
 // The share takes a whole window to fall, but a repair shows earlier: as a pause that is much longer than any before.
 bool DowntimeWindow::IsOver(Instant now) const {
   Duration longest_pause{};
-  for (std::size_t i = 1; i < troubles_.size(); ++i)
-    longest_pause = std::max(longest_pause, troubles_[i].begin - troubles_[i - 1].end);
+  for (std::size_t i = 1; i < episodes_.size(); ++i)
+    longest_pause = std::max(longest_pause, episodes_[i].begin - episodes_[i - 1].end);
   const Duration recovery = std::clamp(kPausesPerRecovery * longest_pause, kShortestRecovery, window_ * 3 / 2);
-  return now - troubles_.back().end > recovery;
+  return now - episodes_.back().end > recovery;
 }
 
 Frequency DowntimeWindow::Judge(Instant now) const {
-  if (troubles_.size() < kOutagesIfOften || IsOver(now)) return Frequency::kRare;
-  const double often_ratio = kOftenRatio * (frequency_ == Frequency::kOften ? kEndsAtPartOfRatio : 1);
-  if (FailedRatio(now, window_, kOutagesIfOften) >= often_ratio) return Frequency::kOften;
+  if (episodes_.size() < kOutagesIfOften || IsOver(now)) return Frequency::kRare;
+  const auto ratio_of = [&](Duration span) { return FailedRatio(now, span, kOutagesIfOften); };
+  const Duration by_chance = DowntimeByChance();
+  // A share that one window cannot prove may show in several.
+  const int most_windows = by_chance > Duration::zero() ? kRememberedWindows : 1;
+  for (Duration span = window_; span <= most_windows * window_; span += window_)
+    if (ratio_of(span) - Seconds(by_chance) / Seconds(span) >= kOftenRatio) return Frequency::kOften;
+  const double recent_ratio = std::max(ratio_of(window_), ratio_of(std::min(most_windows, kLastingWindows) * window_));
+  if (frequency_ == Frequency::kOften && recent_ratio >= kOftenRatio * kEndsAtPartOfRatio) return Frequency::kOften;
+
   if (FailedRatio(now, kLastingWindows * window_, kOutagesIfLasting) > kLastingRatio) return Frequency::kLasting;
+  // A job that runs every quarter of an hour never causes six outages within the hour.
+  const bool has_lasted = episodes_.back().begin - episodes_.front().begin >= kWindowsIfFewOutages * window_;
+  if (has_lasted && ratio_of(kRememberedWindows * window_) > kLastingRatio) return Frequency::kLasting;
   if (frequency_ == Frequency::kRare) return Frequency::kRare;
-  const double ratio = std::max(FailedRatio(now, kLastingWindows * window_, kOutagesIfOften),
-                                FailedRatio(now, kRememberedWindows * window_, kOutagesIfOften));
+  const double ratio = std::max(ratio_of(kLastingWindows * window_), ratio_of(kRememberedWindows * window_));
   return ratio > kLastingRatio * kEndsAtPartOfRatio ? Frequency::kLasting : Frequency::kRare;
 }
 
@@ -132,27 +157,27 @@ Downtime DowntimeWindow::At(Instant now) const {
   if (!last_ || now - last_->end > window_) return {};
   Downtime downtime{
       .ratio = FailedRatio(now, window_, std::nullopt), .window_seconds = Seconds(window_), .frequency = Judge(now)};
-  for (const Trouble& trouble : troubles_)
-    if (now - trouble.end < window_) downtime.outages += trouble.outages;
-  if (!troubles_.empty()) downtime.since_failure_seconds = std::max(0.0, Seconds(now - troubles_.back().end));
+  for (const Episode& episode : episodes_)
+    if (now - episode.end < window_) downtime.outages += episode.outages;
+  if (!episodes_.empty()) downtime.since_failure_seconds = std::max(0.0, Seconds(now - episodes_.back().end));
   return downtime;
 }
 
 JsonValue DowntimeWindow::Save(Instant now, std::size_t most) const {
-  if (troubles_.empty() || most == 0) return nullptr;
+  if (episodes_.empty() || most == 0) return nullptr;
   const auto rounded = [](double seconds) { return std::round(std::max(0.0, seconds) * 100) / 100; };
-  JsonArray troubles;
-  for (std::size_t i = troubles_.size() - std::min(most, troubles_.size()); i < troubles_.size(); ++i) {
-    const Trouble& trouble = troubles_[i];
-    troubles.push_back(JsonObject{{"begin_ago", rounded(Seconds(now - trouble.begin))},
-                                  {"end_ago", rounded(Seconds(now - trouble.end))},
-                                  {"failed_seconds", rounded(trouble.failed_seconds)},
-                                  {"outages", trouble.outages}});
+  JsonArray episodes;
+  for (std::size_t i = episodes_.size() - std::min(most, episodes_.size()); i < episodes_.size(); ++i) {
+    const Episode& episode = episodes_[i];
+    episodes.push_back(JsonObject{{"begin_ago", rounded(Seconds(now - episode.begin))},
+                                  {"end_ago", rounded(Seconds(now - episode.end))},
+                                  {"failed_seconds", rounded(episode.failed_seconds)},
+                                  {"outages", episode.outages}});
   }
   return JsonObject{{"is_often", frequency_ == Frequency::kOften},
                     {"is_lasting", frequency_ == Frequency::kLasting},
                     {"is_failing", last_ && last_->failed_ratio == 1},
-                    {"troubles", troubles}};
+                    {"episodes", episodes}};
 }
 
 void DowntimeWindow::Restore(JsonView saved, Instant saved_at) {
@@ -160,35 +185,38 @@ void DowntimeWindow::Restore(JsonView saved, Instant saved_at) {
     const std::optional<double> value = json.Number();
     return value && *value >= 0 && *value <= kMaxSavedNumber ? value : std::nullopt;
   };
-  troubles_.clear();
-  for (JsonView item : saved["troubles"].Items()) {
+  episodes_.clear();
+  for (JsonView item : saved["episodes"].Items()) {
     const auto begin_ago = number(item["begin_ago"]), end_ago = number(item["end_ago"]);
     const auto failed_seconds = number(item["failed_seconds"]), outages = number(item["outages"]);
     if (!begin_ago || !end_ago || !failed_seconds || !outages || *end_ago > *begin_ago) continue;
     const Instant begin = saved_at - FromSeconds(*begin_ago);
-    if (!troubles_.empty() && begin < troubles_.back().begin) continue;
+    if (!episodes_.empty() && begin < episodes_.back().begin) continue;
     // The bound keeps the sum of all counts within an int.
     const int count = static_cast<int>(std::min(*outages, 1e6));
-    troubles_.push_back({begin, saved_at - FromSeconds(*end_ago), *failed_seconds, count});
-    if (troubles_.size() > kRememberedWindows * kTroublesPerWindow) troubles_.pop_front();
+    episodes_.push_back({begin, saved_at - FromSeconds(*end_ago), *failed_seconds, count});
+    if (episodes_.size() > kRememberedWindows * kEpisodesPerWindow) episodes_.pop_front();
   }
-  if (troubles_.empty()) return;
+  if (episodes_.empty()) return;
   if (saved["is_lasting"].Bool() == true) frequency_ = Frequency::kLasting;
   if (saved["is_often"].Bool() == true) frequency_ = Frequency::kOften;
   // An outage that outlasts a restart of the exporter is still one outage.
-  const Instant last_failure = troubles_.back().end;
+  const Instant last_failure = episodes_.back().end;
   last_ = saved["is_failing"].Bool() == true ? Sample{last_failure, last_failure, 1} : Sample{saved_at, saved_at, 0};
+}
+
+std::string ShareInWords(const Downtime& downtime) {
+  return absl::StrFormat("%.0f %% of the last %s", 100 * downtime.ratio.value_or(0), InWords(downtime.window_seconds));
 }
 
 std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes, std::string who) {
   const bool pages = downtime.frequency == Frequency::kOften && causes.often != nullptr;
   const Cause* cause = pages ? causes.often : causes.lasting;
   if (downtime.frequency == Frequency::kRare || cause == nullptr) return std::nullopt;
-  return Found{
-      .cause = cause,
-      .who = std::move(who),
-      .detail = absl::StrFormat("%.0f %% of the last %s, in %d outage%s", 100 * downtime.ratio.value_or(0),
-                                InWords(downtime.window_seconds), downtime.outages, downtime.outages == 1 ? "" : "s")};
+  return Found{.cause = cause,
+               .who = std::move(who),
+               .detail = absl::StrFormat("%s, in %d outage%s", ShareInWords(downtime), downtime.outages,
+                                         downtime.outages == 1 ? "" : "s")};
 }
 
 void ShowDowntime(std::string_view service, std::string_view scope, const Downtime& downtime,

@@ -50,7 +50,7 @@ class DowntimeWindow {
 
  private:
   // One outage, or several that began within a few seconds.
-  struct Trouble {
+  struct Episode {
     Instant begin, end;
     double failed_seconds = 0;
     int outages = 1;
@@ -62,12 +62,14 @@ class DowntimeWindow {
 
   void BeginOutage(Instant at);
   double FailedRatio(Instant now, Duration span, std::optional<std::size_t> typical_rank) const;
+  Duration DowntimeByChance() const;
   bool IsOver(Instant now) const;
   Frequency Judge(Instant now) const;
 
   Duration window_ = std::chrono::minutes(10);
+  Duration interval_{};
   Duration patience_ = std::chrono::minutes(1);
-  std::deque<Trouble> troubles_;  // The oldest is first.
+  std::deque<Episode> episodes_;  // The oldest is first.
   std::optional<Sample> last_;
   Frequency frequency_ = Frequency::kRare;  // At the last attempt. A fault ends at a lower share than it begins.
   int revision_ = 0;
@@ -78,6 +80,9 @@ struct DowntimeCauses {
   const Cause* lasting = nullptr;
   const Cause* often = nullptr;
 };
+
+// "37 % of the last 10 min"
+std::string ShareInWords(const Downtime& downtime);
 
 // Returns the fault, if the failures are not rare. Its detail has the share: "37 % of the last 10 min, in 5 outages".
 std::optional<Found> FaultOf(const Downtime& downtime, const DowntimeCauses& causes, std::string who = "");

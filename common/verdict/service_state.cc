@@ -13,7 +13,7 @@ constexpr double kOpenAtMostSeconds = 600;
 constexpr double kMaxAgoSeconds = 1e8;   // three years: fits into a Duration
 constexpr double kMaxUnixSeconds = 1e11;
 constexpr std::size_t kMaxText = 256;
-constexpr std::size_t kTroublesPerFact = 18;  // With kKeptFacts, that is all that a DowntimeWindow holds.
+constexpr std::size_t kEpisodesPerFact = 18;  // With kKeptFacts, that is all that a DowntimeWindow holds.
 
 // A number of the file, if it is one that makes sense.
 std::optional<double> Within(JsonView json, double max) {
@@ -154,7 +154,7 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
                     {"open", open},
                     {"outages", WriteList(outages_, most)},
                     {"failovers", WriteList(failovers_, most)},
-                    {"downtime", downtime_.Save(now.at, kTroublesPerFact * most)}};
+                    {"downtime", downtime_.Save(now.at, kEpisodesPerFact * most)}};
 }
 
 void Service::Restore(JsonView saved, std::optional<double> age_seconds, const Now& now) {

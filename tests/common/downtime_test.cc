@@ -70,7 +70,7 @@ TEST(Downtime, FromAboutAQuarterItIsOftenDownHoweverLongTheOutagesAre) {
 }
 
 TEST(Downtime, ASmallerShareLastsWithoutFlapping) {
-  for (auto [down, period] : {std::pair(10, 90), {40, 200}, {1, 15}, {100, 590}, {60, 660}}) {
+  for (auto [down, period] : {std::pair(10, 90), {40, 200}, {1, 15}, {100, 590}, {60, 660}, {80, 780}, {110, 900}}) {
     Poller poller(1);
     EXPECT_EQ(poller.Until(4 * 3600, DownFor(down, period)).frequency, Frequency::kLasting) << down;
     EXPECT_EQ(poller.changes, 1) << down;
@@ -93,6 +93,16 @@ TEST(Downtime, RandomLossIsJudgedByItsShare) {
       EXPECT_EQ(poller.changes, 0) << seed << " " << loss;
       EXPECT_NEAR(downtime.ratio.value_or(-1), loss, 0.15);
     }
+  }
+}
+
+TEST(Downtime, OneBrokenServerOfSevenIsNotOftenDownByChance) {
+  for (unsigned seed = 0; seed < 10; ++seed) {
+    std::mt19937 random(seed);
+    Poller poller(15);
+    poller.Until(4 * 3600, [&](double) { return std::bernoulli_distribution(1.0 / 7)(random); });
+    EXPECT_EQ(poller.frequency, Frequency::kLasting) << seed;
+    EXPECT_EQ(poller.changes, 1) << seed;
   }
 }
 
@@ -184,9 +194,9 @@ TEST(Downtime, SurvivesARestartOfTheExporter) {
 
 TEST(Downtime, IgnoresDamagedState) {
   for (const char* text :
-       {"null", R"({"is_often":true,"troubles":[]})", R"({"is_often":true,"troubles":[1,{"begin_ago":-1}]})",
-        R"({"troubles":[{"begin_ago":1,"end_ago":2,"failed_seconds":1,"outages":1}]})",
-        R"({"troubles":[{"begin_ago":1e300,"end_ago":2,"failed_seconds":1,"outages":1}]})"}) {
+       {"null", R"({"is_often":true,"episodes":[]})", R"({"is_often":true,"episodes":[1,{"begin_ago":-1}]})",
+        R"({"episodes":[{"begin_ago":1,"end_ago":2,"failed_seconds":1,"outages":1}]})",
+        R"({"episodes":[{"begin_ago":1e300,"end_ago":2,"failed_seconds":1,"outages":1}]})"}) {
     const auto saved = Json::Parse(text);
     ASSERT_TRUE(saved.ok());
     DowntimeWindow window;

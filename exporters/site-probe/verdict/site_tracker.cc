@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_format.h"
-#include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/services.h"
 
@@ -75,8 +73,7 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
   }
   if (site.public_check().failure_ratio > kToleratedFailureRatio) {
     const Downtime& downtime = site.public_check().downtime;
-    const std::string share =
-        absl::StrFormat("%.0f %% of the last %s", 100 * downtime.ratio.value_or(0), InWords(downtime.window_seconds));
+    const std::string share = ShareInWords(downtime);
     site.causes.push_back({.cause = &kSomeRequestsFail, .who = name(), .detail = share});
     if (last_failure_)
       site.causes.push_back({last_failure_->cause, name(), &kSomeRequestsFail, last_failure_->wording});
