@@ -126,22 +126,21 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_since_last_failure_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90
-            ) < 75
+          min by (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+            and time() - timestamp(ha_downtime_ratio) < 90
           )
           unless on (namespace, env, environment, team, service, scope) (
             ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
             and time() - timestamp(ha_downtime_ratio) < 90
-            unless ha_since_last_failure_seconds{exported_service=""}
+            unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
+      # Thresholds: pihole:often_down_ratio = 0.12.
       - alert: PiholesOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -152,8 +151,8 @@ groups:
                 ha_cause_level_info{cause_alert="PiholesOftenDown",exported_service=""}
             )
             and on (namespace, env, environment, team, scope) (
-              (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90)
-              or ALERTS{alertname="PiholesOftenDown",component="dns",alertstate="firing"}
+              (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90) > 0.12
+              or ALERTS{alertname="PiholesOftenDown",component="dns"}
             )
           )
           unless on (namespace, env, environment, team) (
@@ -172,7 +171,7 @@ groups:
             "ha_cause_level_info{service='dns_redundancy',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.namespace $labels.env $labels.environment $labels.team | query }}Several Pi-holes{{ else }}DNS{{ end }}{{
             if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}: down for {{ $value | humanizePercentage }} of the
-            last ten minutes{{ range printf "group by (is)
+            time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='PiholesOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
@@ -186,6 +185,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: pihole:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -197,8 +197,8 @@ groups:
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90)
-                or ALERTS{alertname="ServiceFailsOften",component="dns",alertstate="firing"}
+                (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="dns"}
               )
             ),
             "pihole", "$1", "scope", "(.+)"
@@ -219,8 +219,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
-            (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}

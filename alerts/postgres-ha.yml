@@ -973,21 +973,19 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # postgres:recent_failure_seconds = 75.
       - record: postgres:failing_again
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_since_last_failure_seconds{service=~"postgres.*",exported_service=""}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90
-            ) < 75
+          min by (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
           )
           unless on (namespace, env, environment, team, service, scope) (
             ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
-            unless ha_since_last_failure_seconds{exported_service=""}
+            unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
+      # Thresholds: postgres:often_down_ratio = 0.12.
       - alert: PostgresOftenDown
         expr: >-
           label_replace(
@@ -998,8 +996,8 @@ groups:
                   ha_cause_level_info{cause_alert="PostgresOftenDown",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90)
-                or ALERTS{alertname="PostgresOftenDown",component="postgres",alertstate="firing"}
+                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90) > 0.12
+                or ALERTS{alertname="PostgresOftenDown",component="postgres"}
               )
             ),
             "pg_cluster", "$1", "scope", "(.+)"
@@ -1017,8 +1015,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
-            (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='PostgresOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
@@ -1032,6 +1029,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: postgres:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -1042,8 +1040,8 @@ groups:
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90)
-                or ALERTS{alertname="ServiceFailsOften",component="postgres",alertstate="firing"}
+                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="postgres"}
               )
             ),
             "pg_cluster", "$1", "scope", "(.+)"
@@ -1061,8 +1059,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
-            (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}

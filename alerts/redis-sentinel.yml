@@ -627,21 +627,19 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # redis:recent_failure_seconds = 75.
       - record: redis:failing_again
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_since_last_failure_seconds{service=~"redis|redis_rw",exported_service=""}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90
-            ) < 75
+          min by (namespace, env, environment, team, service, scope) (
+            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
           )
           unless on (namespace, env, environment, team, service, scope) (
             ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
-            unless ha_since_last_failure_seconds{exported_service=""}
+            unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
+      # Thresholds: redis:often_down_ratio = 0.12.
       - alert: RedisOftenDown
         expr: >-
           label_replace(
@@ -653,8 +651,8 @@ groups:
                   ha_cause_level_info{cause_alert="RedisOftenDown",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and time() - timestamp(redis:failing_again) < 90)
-                or ALERTS{alertname="RedisOftenDown",component="redis",alertstate="firing"}
+                (redis:failing_again and time() - timestamp(redis:failing_again) < 90) > 0.12
+                or ALERTS{alertname="RedisOftenDown",component="redis"}
               )
             ),
             "master_name", "$1", "scope", "(.+)"
@@ -671,8 +669,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
-            (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='RedisOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}{{ range printf "group by (deployment)
@@ -689,6 +686,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: redis:fails_often_ratio = 0.025.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -700,8 +698,8 @@ groups:
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and time() - timestamp(redis:failing_again) < 90)
-                or ALERTS{alertname="ServiceFailsOften",component="redis",alertstate="firing"}
+                (redis:failing_again and time() - timestamp(redis:failing_again) < 90) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="redis"}
               )
             ),
             "master_name", "$1", "scope", "(.+)"
@@ -719,8 +717,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by
-            (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}{{ range printf "group by (deployment)

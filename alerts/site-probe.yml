@@ -507,9 +507,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. A site whose state is
-      # unknown may be serving the users. Thresholds: site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
-      # site:repeated_outages = 0.
+      # A site whose state is unknown may be serving the users. Thresholds: site:often_down_ratio = 0.12.
       - alert: SiteStandbyNotReady
         expr: >-
           (
@@ -517,21 +515,14 @@ groups:
             or (
               max by (namespace, env, environment, team, target_site) (
                 label_replace(
-                  group by (namespace, env, environment, team, scope) (
+                  (
+                    min by (namespace, env, environment, team, scope) (
+                      ha_downtime_ratio{service="site_check",exported_service=""}
+                    ) > 0.12
+                  )
+                  and group by (namespace, env, environment, team, scope) (
                     ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
                     and time() - timestamp(ha_cause_level_info) < 90
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      min by (namespace, env, environment, team, service, scope) (
-                        ha_downtime_ratio{service=~"site.*",exported_service=""}
-                      ) > 0.05 > 0
-                    )
-                    unless (
-                      min by (namespace, env, environment, team, service, scope) (
-                        ha_recent_outages{service=~"site.*",exported_service=""}
-                      ) <= 0
-                    )
                   ),
                   "target_site", "$1", "scope", "(.+)/provider"
                 )
@@ -810,20 +801,56 @@ groups:
   - name: site-probe-2
     interval: 5s
     rules:
-      # An exporter that has seen no failure overrules the others, which may have network problems of their own. Thresholds:
+      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # site:recent_failure_seconds = 75.
       - record: site:failing_again
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_since_last_failure_seconds{service=~"site|site_path|site_check",exported_service=""}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90
-            ) < 75
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+              and time() - timestamp(ha_downtime_ratio) < 90
+              unless on (namespace, env, environment, team, job, instance, scope) (
+                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                or label_replace(
+                  site_observer_info
+                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                    "target_site", "$1", "holder", "(.+)"
+                  ),
+                  "scope", "all", "", ""
+                )
+              )
+            )
+            or on (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+              and time() - timestamp(ha_downtime_ratio) < 90
+            )
           )
           unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-            and time() - timestamp(ha_downtime_ratio) < 90
-            unless ha_since_last_failure_seconds{exported_service=""}
+            (
+              (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+                unless on (namespace, env, environment, team, job, instance, scope) (
+                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                  or label_replace(
+                    site_observer_info
+                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                      ha_active{service="site",scope="all",exported_service=""} == 1,
+                      "target_site", "$1", "holder", "(.+)"
+                    ),
+                    "scope", "all", "", ""
+                  )
+                )
+              )
+              or on (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and time() - timestamp(ha_downtime_ratio) < 90
+              )
+            )
+            unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
       # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
@@ -874,8 +901,8 @@ groups:
             unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
           )
 
-      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:often_down_ratio
+      # = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -889,17 +916,43 @@ groups:
                 )
                 and on (namespace, env, environment, team, scope) (
                   (
-                    site:failing_again and time() - timestamp(site:failing_again) < 90
+                    (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
                     and (
                       (
                         min by (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                        ) > 0.05 > 0
+                          (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            and time() - timestamp(ha_downtime_ratio) < 90
+                            unless on (namespace, env, environment, team, job, instance, scope) (
+                              label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                              or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                              or label_replace(
+                                site_observer_info
+                                and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                  ha_active{service="site",scope="all",exported_service=""} == 1,
+                                  "target_site", "$1", "holder", "(.+)"
+                                ),
+                                "scope", "all", "", ""
+                              )
+                            )
+                          )
+                          or on (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            and time() - timestamp(ha_downtime_ratio) < 90
+                          )
+                        ) > 0.12
                       )
-                      unless (
-                        min by (namespace, env, environment, team, service, scope) (
-                          ha_recent_outages{service=~"site.*",exported_service=""}
-                        ) <= 0
+                      and (
+                        (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0
+                        )
+                        unless (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
                       )
                     )
                   )
@@ -927,13 +980,39 @@ groups:
                     and on (namespace, env, environment, team, scope) (
                       (
                         min by (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                        ) > 0.05 > 0
+                          (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            and time() - timestamp(ha_downtime_ratio) < 90
+                            unless on (namespace, env, environment, team, job, instance, scope) (
+                              label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                              or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                              or label_replace(
+                                site_observer_info
+                                and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                  ha_active{service="site",scope="all",exported_service=""} == 1,
+                                  "target_site", "$1", "holder", "(.+)"
+                                ),
+                                "scope", "all", "", ""
+                              )
+                            )
+                          )
+                          or on (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            and time() - timestamp(ha_downtime_ratio) < 90
+                          )
+                        ) > 0.12
                       )
-                      unless (
-                        min by (namespace, env, environment, team, service, scope) (
-                          ha_recent_outages{service=~"site.*",exported_service=""}
-                        ) <= 0
+                      and (
+                        (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0
+                        )
+                        unless (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
                       )
                     )
                   )
@@ -982,8 +1061,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteOftenDown
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -994,21 +1072,21 @@ groups:
             )
             and on (namespace, env, environment, team, scope) (
               (
-                site:failing_again and time() - timestamp(site:failing_again) < 90
+                (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
                 and (
                   (
-                    min by (namespace, env, environment, team, service, scope) (
+                    max by (namespace, env, environment, team, service, scope) (
                       ha_downtime_ratio{service=~"site.*",exported_service=""}
-                    ) > 0.05 > 0
+                    ) > 0
                   )
                   unless (
-                    min by (namespace, env, environment, team, service, scope) (
+                    max by (namespace, env, environment, team, service, scope) (
                       ha_recent_outages{service=~"site.*",exported_service=""}
                     ) <= 0
                   )
                 )
               )
-              or ALERTS{alertname="SiteOftenDown",component="site",alertstate="firing"}
+              or ALERTS{alertname="SiteOftenDown",component="site"}
             )
           )
           unless on (namespace, env, environment, team) (
@@ -1023,7 +1101,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            The public name: down for {{ $value | humanizePercentage }} of the last ten minutes{{ range printf "group by (is)
+            The public name: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
@@ -1037,8 +1115,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
+      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -1051,22 +1129,48 @@ groups:
               )
               and on (namespace, env, environment, team, scope) (
                 (
-                  site:failing_again and time() - timestamp(site:failing_again) < 90
+                  (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
                   and (
                     (
                       min by (namespace, env, environment, team, service, scope) (
-                        ha_downtime_ratio{service=~"site.*",exported_service=""}
-                      ) > 0.05 > 0
+                        (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and time() - timestamp(ha_downtime_ratio) < 90
+                          unless on (namespace, env, environment, team, job, instance, scope) (
+                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                            or label_replace(
+                              site_observer_info
+                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                ha_active{service="site",scope="all",exported_service=""} == 1,
+                                "target_site", "$1", "holder", "(.+)"
+                              ),
+                              "scope", "all", "", ""
+                            )
+                          )
+                        )
+                        or on (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and time() - timestamp(ha_downtime_ratio) < 90
+                        )
+                      ) > 0.05
                     )
-                    unless (
-                      min by (namespace, env, environment, team, service, scope) (
-                        ha_recent_outages{service=~"site.*",exported_service=""}
-                      ) <= 0
+                    and (
+                      (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                        ) > 0
+                      )
+                      unless (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_recent_outages{service=~"site.*",exported_service=""}
+                        ) <= 0
+                      )
                     )
                     unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
                   )
                 )
-                or ALERTS{alertname="ServiceFailsOften",component="site",alertstate="firing"}
+                or ALERTS{alertname="ServiceFailsOften",component="site"}
               )
             ),
             "target_site", "$1", "scope", "(.+)"
@@ -1093,7 +1197,7 @@ groups:
         annotations:
           summary: >-
             {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
-            humanizePercentage }} of the last ten minutes{{ range printf "group by (is)
+            humanizePercentage }} of the time{{ range printf "group by (is)
             (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
@@ -1107,8 +1211,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:often_down_ratio
+      # = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:check_often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site, check) (
@@ -1123,17 +1227,43 @@ groups:
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
                       and (
                         (
                           min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                            (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                              unless on (namespace, env, environment, team, job, instance, scope) (
+                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                or label_replace(
+                                  site_observer_info
+                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                                    "target_site", "$1", "holder", "(.+)"
+                                  ),
+                                  "scope", "all", "", ""
+                                )
+                              )
+                            )
+                            or on (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                            )
+                          ) > 0.12
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
                       )
                     )
@@ -1147,13 +1277,39 @@ groups:
                       and on (namespace, env, environment, team, scope) (
                         (
                           min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                            (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                              unless on (namespace, env, environment, team, job, instance, scope) (
+                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                or label_replace(
+                                  site_observer_info
+                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                                    "target_site", "$1", "holder", "(.+)"
+                                  ),
+                                  "scope", "all", "", ""
+                                )
+                              )
+                            )
+                            or on (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                            )
+                          ) > 0.12
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
                       )
                     )
@@ -1225,9 +1381,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
-      # The lowest values count, because the other exporters may have network problems of their own. An exporter inside a
-      # site cannot see whether users reach it. It counts only while no exporter outside has a result. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The lowest share counts, because an exporter may have network problems of its own. An exporter inside a site cannot
+      # see whether users reach it. It counts only while no exporter outside has a result. Thresholds: site:fails_often_ratio
+      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteDependencyDown
         expr: >-
           (
@@ -1244,17 +1400,43 @@ groups:
                       )
                       and on (namespace, env, environment, team, scope) (
                         (
-                          site:failing_again and time() - timestamp(site:failing_again) < 90
+                          (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
                           and (
                             (
                               min by (namespace, env, environment, team, service, scope) (
-                                ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              ) > 0.05 > 0
+                                (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  unless on (namespace, env, environment, team, job, instance, scope) (
+                                    label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                    or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                    or label_replace(
+                                      site_observer_info
+                                      and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                        ha_active{service="site",scope="all",exported_service=""} == 1,
+                                        "target_site", "$1", "holder", "(.+)"
+                                      ),
+                                      "scope", "all", "", ""
+                                    )
+                                  )
+                                )
+                                or on (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                )
+                              ) > 0.05
                             )
-                            unless (
-                              min by (namespace, env, environment, team, service, scope) (
-                                ha_recent_outages{service=~"site.*",exported_service=""}
-                              ) <= 0
+                            and (
+                              (
+                                max by (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                ) > 0
+                              )
+                              unless (
+                                max by (namespace, env, environment, team, service, scope) (
+                                  ha_recent_outages{service=~"site.*",exported_service=""}
+                                ) <= 0
+                              )
                             )
                           )
                         )
@@ -1270,13 +1452,39 @@ groups:
                           and on (namespace, env, environment, team, scope) (
                             (
                               min by (namespace, env, environment, team, service, scope) (
-                                ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              ) > 0.05 > 0
+                                (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  unless on (namespace, env, environment, team, job, instance, scope) (
+                                    label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                    or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                    or label_replace(
+                                      site_observer_info
+                                      and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                        ha_active{service="site",scope="all",exported_service=""} == 1,
+                                        "target_site", "$1", "holder", "(.+)"
+                                      ),
+                                      "scope", "all", "", ""
+                                    )
+                                  )
+                                )
+                                or on (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                )
+                              ) > 0.05
                             )
-                            unless (
-                              min by (namespace, env, environment, team, service, scope) (
-                                ha_recent_outages{service=~"site.*",exported_service=""}
-                              ) <= 0
+                            and (
+                              (
+                                max by (namespace, env, environment, team, service, scope) (
+                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                ) > 0
+                              )
+                              unless (
+                                max by (namespace, env, environment, team, service, scope) (
+                                  ha_recent_outages{service=~"site.*",exported_service=""}
+                                ) <= 0
+                              )
                             )
                           )
                         )
@@ -1355,99 +1563,186 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The thresholds for outages do not hold back single failures between successes. The lowest values count, because the
-      # other exporters may have network problems of their own. An exporter inside a site cannot see whether users reach it.
-      # It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
+      # The thresholds for outages do not hold back single failures between successes. The exporter reports no share below a
+      # twentieth, so the last part serves a threshold that is lower. The lowest share counts, because an exporter may have
+      # network problems of its own. An exporter inside a site cannot see whether users reach it. It counts only while no
+      # exporter outside has a result. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05,
       # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteCheckFailsOften
         expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
-            label_replace(
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and time() - timestamp(ha_downtime_ratio) < 90
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      site:failing_again and time() - timestamp(site:failing_again) < 90
-                      and (
-                        (
-                          (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0.05 > 0
-                          )
-                          unless (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                        or label_replace(
-                          min by (namespace, env, environment, team, scope) (
-                            label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
-                          ) > 0.05,
-                          "service", "site_check", "", ""
-                        )
-                      )
-                    )
-                    or label_join(
-                      ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
-                      "scope", "/", "target_site", "check"
-                    )
-                    or (
-                      label_join(
-                        ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
-                        "scope", "/", "target_site", "check"
+          (
+            (
+              max by (namespace, env, environment, team, target_site, check) (
+                label_replace(
+                  label_replace(
+                    max by (namespace, env, environment, team, scope) (
+                      min by (namespace, env, environment, team, service, scope) (
+                        ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                        and time() - timestamp(ha_downtime_ratio) < 90
+                        and on (namespace, env, environment, team, job, instance, service, scope)
+                          ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
                       )
                       and on (namespace, env, environment, team, scope) (
                         (
-                          (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0.05 > 0
-                          )
-                          unless (
-                            min by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
+                          (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
+                          and (
+                            (
+                              (
+                                min by (namespace, env, environment, team, service, scope) (
+                                  (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    unless on (namespace, env, environment, team, job, instance, scope) (
+                                      label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                      or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                      or label_replace(
+                                        site_observer_info
+                                        and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                          ha_active{service="site",scope="all",exported_service=""} == 1,
+                                          "target_site", "$1", "holder", "(.+)"
+                                        ),
+                                        "scope", "all", "", ""
+                                      )
+                                    )
+                                  )
+                                  or on (namespace, env, environment, team, service, scope) (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                  )
+                                ) > 0.05
+                              )
+                              and (
+                                (
+                                  max by (namespace, env, environment, team, service, scope) (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  ) > 0
+                                )
+                                unless (
+                                  max by (namespace, env, environment, team, service, scope) (
+                                    ha_recent_outages{service=~"site.*",exported_service=""}
+                                  ) <= 0
+                                )
+                              )
+                            )
+                            or label_replace(
+                              min by (namespace, env, environment, team, scope) (
+                                label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                              ) > 0.05,
+                              "service", "site_check", "", ""
+                            )
                           )
                         )
-                        or label_replace(
-                          min by (namespace, env, environment, team, scope) (
-                            label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
-                          ) > 0.05,
-                          "service", "site_check", "", ""
+                        or label_join(
+                          ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"},
+                          "scope", "/", "target_site", "check"
+                        )
+                        or (
+                          label_join(
+                            ALERTS{alertname="SiteCheckFailsOften",alertstate="pending"},
+                            "scope", "/", "target_site", "check"
+                          )
+                          and on (namespace, env, environment, team, scope) (
+                            (
+                              (
+                                min by (namespace, env, environment, team, service, scope) (
+                                  (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    unless on (namespace, env, environment, team, job, instance, scope) (
+                                      label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                      or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                      or label_replace(
+                                        site_observer_info
+                                        and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                          ha_active{service="site",scope="all",exported_service=""} == 1,
+                                          "target_site", "$1", "holder", "(.+)"
+                                        ),
+                                        "scope", "all", "", ""
+                                      )
+                                    )
+                                  )
+                                  or on (namespace, env, environment, team, service, scope) (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                  )
+                                ) > 0.05
+                              )
+                              and (
+                                (
+                                  max by (namespace, env, environment, team, service, scope) (
+                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
+                                  ) > 0
+                                )
+                                unless (
+                                  max by (namespace, env, environment, team, service, scope) (
+                                    ha_recent_outages{service=~"site.*",exported_service=""}
+                                  ) <= 0
+                                )
+                              )
+                            )
+                            or label_replace(
+                              min by (namespace, env, environment, team, scope) (
+                                label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
+                              ) > 0.05,
+                              "service", "site_check", "", ""
+                            )
+                          )
                         )
                       )
+                    ),
+                    "target_site", "$1", "scope", "([^/]+)/(.+)"
+                  ),
+                  "check", "$2", "scope", "([^/]+)/(.+)"
+                )
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                (
+                  max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
                     )
                   )
-                ),
-                "target_site", "$1", "scope", "([^/]+)/(.+)"
-              ),
-              "check", "$2", "scope", "([^/]+)/(.+)"
+                ) == 0
+              )
             )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+            or (
+              (
+                min by (namespace, env, environment, team, target_site, check) (
+                  site_check_failure_low_ratio{check!~"public|provider"}
+                  and time() - timestamp(site_check_failure_low_ratio) < 90
+                ) > 0.05
               )
-              or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
-                )
+              and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
+              unless on (namespace, env, environment, team, target_site) (
+                (
+                  max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or max by (namespace, env, environment, team, target_site) (
+                    label_replace(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and time() - timestamp(ha_service_up) < 90,
+                      "target_site", "$1", "scope", "(.+)"
+                    )
+                  )
+                ) == 0
               )
-            ) == 0
+            )
           )
           unless on (namespace, env, environment, team, target_site, check) (
             ALERTS{alertname=~"SiteDependencyDown|SiteCheckDown",alertstate="firing"}
@@ -1483,8 +1778,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest values count, because the other exporters may have network problems of their own. Thresholds:
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
+      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteVpnDown
         expr: >-
           (
@@ -1499,17 +1794,43 @@ groups:
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      site:failing_again and time() - timestamp(site:failing_again) < 90
+                      (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
                       and (
                         (
                           min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                            (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                              unless on (namespace, env, environment, team, job, instance, scope) (
+                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                or label_replace(
+                                  site_observer_info
+                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                                    "target_site", "$1", "holder", "(.+)"
+                                  ),
+                                  "scope", "all", "", ""
+                                )
+                              )
+                            )
+                            or on (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                            )
+                          ) > 0.05
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
                       )
                     )
@@ -1525,13 +1846,39 @@ groups:
                       and on (namespace, env, environment, team, scope) (
                         (
                           min by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0.05 > 0
+                            (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                              unless on (namespace, env, environment, team, job, instance, scope) (
+                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                                or label_replace(
+                                  site_observer_info
+                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                                    "target_site", "$1", "holder", "(.+)"
+                                  ),
+                                  "scope", "all", "", ""
+                                )
+                              )
+                            )
+                            or on (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                              and time() - timestamp(ha_downtime_ratio) < 90
+                            )
+                          ) > 0.05
                         )
-                        unless (
-                          min by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
                         )
                       )
                     )

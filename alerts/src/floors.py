@@ -93,27 +93,39 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
         dashboard=OVERVIEW, of="scope")]
 
 
-def failing_again(file: RuleFile, more_services: str = "") -> list[Rule]:
+def counted_downtime(services: str, inside: str) -> str:
+    """The share that each exporter reports. inside: the exporters and scopes that count only if no other exporter has one."""
+    share = f'fresh(ha_downtime_ratio{{service=~"{services}"}})'
+    return f"({share} unless on (job, instance, scope) ({inside}) or on (service, scope) {share})" if inside else share
+
+
+def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> list[Rule]:
     """What `repeated_outages` needs, once in a file."""
-    services = f'{{service=~"{"|".join(filter(None, (file.services, more_services)))}"}}'
-    recent = threshold(f"{file.prefix}:recent_failure_seconds", 75, """
-        How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
-        outage itself has resolved.""")
-    return [recent, record(
-        f"{file.prefix}:failing_again",
-        why="An exporter that has seen no failure overrules the others, which may have network problems of their own.",
-        expr=f"""
-            max by (service, scope) (fresh(ha_since_last_failure_seconds{services})) < scalar({recent.name})
-            unless on (service, scope) (fresh(ha_downtime_ratio{services}) unless ha_since_last_failure_seconds)""")]
+    services = "|".join(filter(None, (file.services, more_services)))
+    share = counted_downtime(services, inside)
+    return [
+        threshold(f"{file.prefix}:recent_failure_seconds", 75, """
+            How long after a failure an alert on repeated outages may begin. It spans a scrape, and ends before the alert on the
+            outage itself has resolved."""),
+        threshold(f"{file.prefix}:often_down_ratio", 0.12, "The share of downtime that all exporters must see for such a page."),
+        threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket."),
+        record(
+            f"{file.prefix}:failing_again",
+            why="The lowest share counts, if all exporters have just seen a failure. One alone may have network problems.",
+            expr=f"""
+                min by (service, scope) ({share})
+                unless on (service, scope) (
+                  {share} unless ha_since_last_failure_seconds < scalar({file.prefix}:recent_failure_seconds))""")]
 
 
-def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins: str = "", continues: str = "") -> str:
+def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str = "", begins: str = "", continues: str = "") -> str:
     """The share of downtime by scope, where the exporters report a cause for the alert `name`.
 
     begins: a further condition for the beginning of the alert, with the labels `service` and `scope`.
-    continues: the scopes in which the alert has begun, if it lacks that label or has a `for`."""
-    begun = continues or f'ALERTS{{alertname="{name}",component="{file.component}",alertstate="firing"}}'
+    continues: the scopes in which the alert has begun, if it lacks that label."""
+    begun = continues or f'ALERTS{{alertname="{name}",component="{file.component}"}}'
     services = "|".join(filter(None, (file.services, more_services)))
+    least = f"{file.prefix}:{'often_down' if pages else 'fails_often'}_ratio"
     further = f"and on (service, scope) ({begins})" if begins else ""
     return f"""
         max by (scope) (
@@ -121,13 +133,13 @@ def repeated_outages(file: RuleFile, name: str, more_services: str = "", begins:
             fresh(ha_downtime_ratio{{service=~"{services}"}})
             and on (job, instance, service, scope) ha_cause_level_info{{cause_alert="{name}"}})
           and on (scope) (
-            {file.prefix}:failing_again {further}
+            {file.prefix}:failing_again > scalar({least}) {further}
             or {begun}))"""
 
 
 def share_and_causes(file: RuleFile, name: str) -> str:
     """The end of a summary."""
-    return f"""down for {{{{ $value | humanizePercentage }}}} of the last ten minutes{{{{ range printf
+    return f"""down for {{{{ $value | humanizePercentage }}}} of the time{{{{ range printf
         "group by (is) (ha_cause_level_info{{service=~'{file.services}',scope=%q,cause_alert='{name}'}})" $labels.scope | query
         | sortByLabel "is" }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
 
@@ -135,7 +147,7 @@ def share_and_causes(file: RuleFile, name: str) -> str:
 def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
                begins: str = "") -> Alert:
     """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text."""
-    share = repeated_outages(file, name, begins=begins)
+    share = repeated_outages(file, name, pages=True, begins=begins)
     return alert(
         name, priority,
         expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
@@ -151,7 +163,7 @@ def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject:
     name = "ServiceFailsOften"
     return alert(
         name, P2,
-        expr=f'label_replace({repeated_outages(file, name, begins=begins)}, "{label}", "$1", "scope", "(.+)")',
+        expr=f'label_replace({repeated_outages(file, name, pages=False, begins=begins)}, "{label}", "$1", "scope", "(.+)")',
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
         description="""
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their

@@ -226,10 +226,11 @@ def _corrected_copies(compiler: Compiler, parts: list[tuple[str, list[Compiled]]
         corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.""")
 
 
-def _with_tuned_alerts(rules: Sequence[Rule], settings: Settings) -> list[Rule]:
+def _with_tuned_alerts(prefix: str, rules: Sequence[Rule], settings: Settings) -> list[Rule]:
     """An exporter judges by the defaults, so its causes must not overrule an alert that the user has left out or changed."""
     named = {rule.name: rule for rule in rules if isinstance(rule, Named)}
     changed = {rule.name for rule in rules if isinstance(rule, Threshold) and settings.thresholds.get(rule.name, rule.value) != rule.value}
+    changed.discard(f"{prefix}:freshness_seconds")  # It describes the scrapes, and no fault.
 
     def reads_changed(expr: str, seen: frozenset[str] = frozenset()) -> bool:
         names = names_in(parse(expr)) - seen
@@ -243,7 +244,7 @@ def _with_tuned_alerts(rules: Sequence[Rule], settings: Settings) -> list[Rule]:
 
 def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings) -> list[Group]:
     """Raises ValueError if the rules are too deep, or do not fit into groups."""
-    rules = _with_tuned_alerts(rules, settings)
+    rules = _with_tuned_alerts(file.prefix, rules, settings)
     compiler = Compiler(file, rules, settings)
     compiled = [compiler.compile(rule) for rule in rules
                 if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]

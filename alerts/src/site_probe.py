@@ -4,7 +4,7 @@ from collections.abc import Callable
 from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
 from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, nothing_shared, reported_outage)
-from floors import failing_again, fails_often, needs_attention, often_down, repeated_outages
+from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -47,6 +47,8 @@ PROVIDER_CAUSE = '''{{ with printf "site_check_cause_info{target_site=%q,check='
 # The series on repeated outages have one label for what the alerts name with others.
 CHECK_SCOPE, SITE_SCOPE, TUNNEL_SCOPE = "([^/]+)/(.+)", "(.+?)(/public)?", "tunnel to (.+)"
 BEYOND_THRESHOLDS = "site:beyond_thresholds"
+FOR_PAGE = f"site:lowest_downtime > scalar(site:often_down_ratio) and on (service, scope) {BEYOND_THRESHOLDS}"
+FOR_TICKET = f"site:lowest_downtime > scalar(site:failure_ratio) and on (service, scope) {BEYOND_THRESHOLDS}"
 # The end of a summary. The value is a share only while outages keep recurring.
 SHARE = "{{ if gt $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}"
 
@@ -67,7 +69,7 @@ def tunnel_scope(series: str) -> str:
 
 
 def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str, *labels: str, alert_name: str = "",
-                      begins: str = BEYOND_THRESHOLDS) -> str:
+                      begins: str = FOR_TICKET) -> str:
     """The share where the exporters report a cause for the alert `name`, by the `labels` that `pattern` finds in the scope.
 
     with_scope: it gives an alert that label. alert_name: another alert that this share keeps going."""
@@ -75,17 +77,23 @@ def share_of_downtime(name: str, with_scope: Callable[[str], str], pattern: str,
         return with_scope(f'ALERTS{{alertname="{alert_name or name}",alertstate="{state}"}}')
 
     # An alert that is pending for a single outage must not get past the thresholds.
-    share = repeated_outages(FILE, name, "site_check", begins=begins,
+    share = repeated_outages(FILE, name, begins == FOR_PAGE, "site_check", begins=begins,
                              continues=f"{alerts('firing')} or {alerts('pending')} and on (scope) ({begins})")
     for number, label in enumerate(labels, 1):
         share = f'label_replace({share}, "{label}", "${number}", "scope", "{pattern}")'
     return f"max by ({', '.join(labels)}) ({share})"
 
 
-def share_of_check(name: str, alert_name: str = "", begins: str = BEYOND_THRESHOLDS) -> str:
+def share_of_check(name: str, alert_name: str = "", begins: str = FOR_TICKET) -> str:
     return share_of_downtime(name, check_scope, CHECK_SCOPE, "target_site", "check", alert_name=alert_name, begins=begins)
 
 
+# An exporter cannot see whether users reach its own site, nor the public name while that site is active.
+INSIDE = site_scopes("site_observer_info") + """
+    or label_replace(
+      site_observer_info and on (job, instance, target_site)
+        label_replace(ha_active{service="site",scope="all"} == 1, "target_site", "$1", "holder", "(.+)"),
+      "scope", "all", "", "")"""
 # The alerts on a site or a check have other scopes than the causes that they cover.
 EXCUSED_CAUSES = f"""
     ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
@@ -115,11 +123,13 @@ RULES: list[Rule] = [
     threshold("site:repeated_outage_ratio", 0, "Likewise for the share of those ten minutes that the outages take."),
     define(
         BEYOND_THRESHOLDS,
-        why="The lowest values count, because the other exporters may have network problems of their own.",
         expr="""
-            min by (service, scope) (ha_downtime_ratio{service=~"site.*"}) > scalar(site:failure_ratio)
-              > scalar(site:repeated_outage_ratio)
-            unless min by (service, scope) (ha_recent_outages{service=~"site.*"}) <= scalar(site:repeated_outages)"""),
+            max by (service, scope) (ha_downtime_ratio{service=~"site.*"}) > scalar(site:repeated_outage_ratio)
+            unless max by (service, scope) (ha_recent_outages{service=~"site.*"}) <= scalar(site:repeated_outages)"""),
+    define(
+        "site:lowest_downtime",
+        why="The lowest share counts, because an exporter may have network problems of its own.",
+        expr=f"min by (service, scope) ({counted_downtime('site.*', INSIDE)})"),
 
     # Faults that were measured.
 
@@ -360,7 +370,8 @@ RULES: list[Rule] = [
             (
               site:up:fresh == 0
               or max by (target_site) (label_replace(
-                {declared("SiteStandbyNotReady")} and on (scope) {BEYOND_THRESHOLDS}, "target_site", "$1", "scope", "(.+)/provider"))
+                min by (scope) (ha_downtime_ratio{{service="site_check"}}) > scalar(site:often_down_ratio)
+                and {declared("SiteStandbyNotReady")}, "target_site", "$1", "scope", "(.+)/provider"))
                 and on (target_site) site_info
               or max by (target_site) (fresh(site_check_up{{check="provider"}})) == 0
                 unless on (target_site) site:active:fresh
@@ -447,7 +458,7 @@ RULES: list[Rule] = [
             DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from
             DNS, or repair the server behind it.""",
         dashboard=FAILOVER),
-    *failing_again(FILE, "site_check"),
+    *failing_again(FILE, "site_check", INSIDE),
     record(
         "site:single_failures:ratio",
         why="""
@@ -466,7 +477,7 @@ RULES: list[Rule] = [
                 min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
                 > scalar(site:recent_failure_seconds), "target_site", "$1", "scope", "(.+)/public")
               unless on (target_site) ALERTS{alertname="SiteRequestsFail"})"""),
-    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site")),
+    record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE)),
     alert(
         "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
         expr="site:single_failures:ratio or site:often_down:ratio",
@@ -484,7 +495,7 @@ RULES: list[Rule] = [
                  "SiteStandbyNotReady": "target_site"},
                 subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
                 # An open outage may be about to raise its own alert.
-                begins=f"{BEYOND_THRESHOLDS} unless on (service, scope) ha_open_outage_seconds"),
+                begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
         expr="""
@@ -576,7 +587,7 @@ RULES: list[Rule] = [
             responses for longer than their TTL, or has its own entry for the name.""",
         dashboard=FAILOVER),
 
-    record("site:check_often_down:ratio", share_of_check("SiteCheckDown")),
+    record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE)),
     alert(
         "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
         expr="""
@@ -615,11 +626,17 @@ RULES: list[Rule] = [
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,
-        why="The thresholds for outages do not hold back single failures between successes.",
+        why="""
+            The thresholds for outages do not hold back single failures between successes. The exporter reports no share below a
+            twentieth, so the last part serves a threshold that is lower.""",
         expr=share_of_check("SiteCheckFailsOften", begins=f"""
-            {BEYOND_THRESHOLDS} or label_replace(
+            {FOR_TICKET} or label_replace(
               min by (scope) ({check_scope("site_check_failure_low_ratio")}) > scalar(site:failure_ratio),
-              "service", "site_check", "", "")""") + " unless on (target_site) site:up == 0",
+              "service", "site_check", "", "")""") + """
+            unless on (target_site) site:up == 0
+            or min by (target_site, check) (fresh(site_check_failure_low_ratio{check!~"public|provider"})) > scalar(site:failure_ratio)
+              and 20 * min by (target_site, check) (site_check_failure_low_ratio) <= 1
+              unless on (target_site) site:up == 0""",
         summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
             The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have been

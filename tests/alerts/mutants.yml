@@ -1040,7 +1040,7 @@
    old: "ANY_ENVIRONMENT,", new: ""}
 - {rule: SiteCheckFailsOften, name: one observer is enough, old: min by, new: max by}
 - {rule: SiteCheckFailsOften, name: beside SiteDown, old: "unless on (target_site) site:up == 0", new: ""}
-- {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any share, old: "> scalar(site:failure_ratio)", new: "> 0"}
+- {rule: SiteCheckFailsOften, name: any share, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any number of outages,
    old: "<= scalar(site:repeated_outages)", new: "< 0"}
 - {rule: "site:check_often_down:ratio", alert: SiteCheckDown, name: a pause restarts the wait, old: 'alertstate="pending"', new: 'alertstate="none"'}
@@ -1062,3 +1062,4 @@
    new: "[8m]) < 0"}
 - {rule: "postgres:unreported_faults", alert: PostgresNeedsAttention, name: any waiting alert hides a fault,
    old: '{alertstate="firing",severity!="info",', new: '{severity!="info",'}
+- {rule: RedisOftenDown, name: one failure at the other observer suffices, old: "> scalar(redis:often_down_ratio)", new: ""}

@@ -24,13 +24,13 @@ tests:
         exp_alerts:
           - exp_labels: {scope: a, pg_cluster: a, severity: critical, priority: P0, component: postgres, site: all}
             exp_annotations:
-              summary: "a: down for 37.5% of the last ten minutes; it fails"
+              summary: "a: down for 37.5% of the time; it fails"
       - eval_time: 11m
         alertname: PostgresOftenDown
         exp_alerts:
           - exp_labels: {scope: a, pg_cluster: a, severity: critical, priority: P0, component: postgres, site: all}
             exp_annotations:
-              summary: "a: down for 37.5% of the last ten minutes; it fails"
+              summary: "a: down for 37.5% of the time; it fails"
       - {eval_time: 16m, alertname: PostgresOftenDown}
 
   - name: "RedisOftenDown: the lower share of two observers, also between the outages; resolves when the cause is missing"
@@ -55,13 +55,13 @@ tests:
         exp_alerts:
           - exp_labels: {scope: a, master_name: a, severity: critical, priority: P0, component: redis, site: all}
             exp_annotations:
-              summary: "a: down for 37.5% of the last ten minutes; it fails"
+              summary: "a: down for 37.5% of the time; it fails"
       - eval_time: 11m
         alertname: RedisOftenDown
         exp_alerts:
           - exp_labels: {scope: a, master_name: a, severity: critical, priority: P0, component: redis, site: all}
             exp_annotations:
-              summary: "a: down for 37.5% of the last ten minutes; it fails"
+              summary: "a: down for 37.5% of the time; it fails"
       - {eval_time: 16m, alertname: RedisOftenDown}
 
   - name: "PiholesOftenDown: the lower share of two observers, also between the outages; resolves when the cause is missing"
@@ -86,13 +86,13 @@ tests:
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "DNS: down for 37.5% of the last ten minutes; it fails"
+              summary: "DNS: down for 37.5% of the time; it fails"
       - eval_time: 11m
         alertname: PiholesOftenDown
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "DNS: down for 37.5% of the last ten minutes; it fails"
+              summary: "DNS: down for 37.5% of the time; it fails"
       - {eval_time: 16m, alertname: PiholesOftenDown}
 
   - name: "SiteOftenDown: the lower share of two observers, also between the outages; resolves when the cause is missing"
@@ -117,13 +117,13 @@ tests:
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
-              summary: "The public name: down for 37.5% of the last ten minutes; it fails"
+              summary: "The public name: down for 37.5% of the time; it fails"
       - eval_time: 11m
         alertname: SiteOftenDown
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P0, component: site, site: all}
             exp_annotations:
-              summary: "The public name: down for 37.5% of the last ten minutes; it fails"
+              summary: "The public name: down for 37.5% of the time; it fails"
       - {eval_time: 16m, alertname: SiteOftenDown}
 
   - name: "ServiceFailsOften: the lower share of two observers, also between the outages; resolves when the cause is missing"
@@ -148,13 +148,13 @@ tests:
         exp_alerts:
           - exp_labels: {scope: pi1, pihole: pi1, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
-              summary: "pi1: down for 10% of the last ten minutes; it fails"
+              summary: "pi1: down for 10% of the time; it fails"
       - eval_time: 11m
         alertname: ServiceFailsOften
         exp_alerts:
           - exp_labels: {scope: pi1, pihole: pi1, severity: warning, priority: P2, component: dns, site: all}
             exp_annotations:
-              summary: "pi1: down for 10% of the last ten minutes; it fails"
+              summary: "pi1: down for 10% of the time; it fails"
       - {eval_time: 16m, alertname: ServiceFailsOften}
 
   - name: "RedisOftenDown: an observer that sees a healthy service overrules the other one for a, but does not end the page for b"
@@ -182,7 +182,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: b, master_name: b, severity: critical, priority: P0, component: redis, site: all}
             exp_annotations:
-              summary: "b: down for 40% of the last ten minutes; it fails"
+              summary: "b: down for 40% of the time; it fails"
 
   - name: "RedisOftenDown: does not begin after the outages have ended"
     interval: 1m
@@ -215,7 +215,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: a, pg_cluster: a, severity: critical, priority: P0, component: postgres, site: all}
             exp_annotations:
-              summary: "a: down for 40% of the last ten minutes; it fails"
+              summary: "a: down for 40% of the time; it fails"
 
   - name: "ServiceFailsOften: no ticket for the only Pi-hole beside its page"
     interval: 1m
@@ -238,5 +238,34 @@ tests:
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "DNS: down for 40% of the last ten minutes; it fails"
+              summary: "DNS: down for 40% of the time; it fails"
       - {eval_time: 5m, alertname: ServiceFailsOften}
+
+  - name: "RedisOftenDown: a single failure at an observer does not confirm what the other one sees through a bad link"
+    interval: 1m
+    input_series:
+      - {series: 'ha_downtime_ratio{service="redis",scope="a",instance="x"}', values: 0.35x9}
+      - {series: 'ha_cause_level_info{service="redis",scope="a",instance="x",cause_alert="RedisOftenDown"}', values: 1x9}
+      - {series: 'ha_since_last_failure_seconds{service="redis",scope="a",instance="x"}', values: 10x9}
+      - {series: 'ha_downtime_ratio{service="redis",scope="a",instance="y"}', values: 0.002x9}
+      - {series: 'ha_since_last_failure_seconds{service="redis",scope="a",instance="y"}', values: 10+60x9}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RedisOftenDown}
+
+  - name: "SiteOftenDown: an observer inside the active site does not overrule the one outside"
+    interval: 1m
+    input_series:
+      - {series: 'ha_downtime_ratio{service="site",scope="all",instance="outside"}', values: 0.5x9}
+      - {series: 'ha_cause_level_info{service="site",scope="all",instance="outside",is="it fails",cause_alert="SiteOftenDown"}', values: 1x9}
+      - {series: 'ha_since_last_failure_seconds{service="site",scope="all",instance="outside"}', values: 10x9}
+      - {series: 'ha_downtime_ratio{service="site",scope="all",instance="inside"}', values: 0x9}
+      - {series: 'site_observer_info{target_site="home",instance="inside"}', values: 1x9}
+      - {series: 'ha_active{service="site",scope="all",holder="home",instance="inside"}', values: _x3 1x6}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: SiteOftenDown}
+      - eval_time: 5m
+        alertname: SiteOftenDown
+        exp_alerts:
+          - exp_labels: {scope: all, severity: critical, priority: P0, component: site, site: all}
+            exp_annotations:
+              summary: "The public name: down for 50% of the time; it fails"

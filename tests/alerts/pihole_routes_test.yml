@@ -101,4 +101,4 @@ tests:
         exp_alerts:
           - exp_labels: {scope: all, severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "Several Pi-holes: down for 40% of the last ten minutes; two fail"
+              summary: "Several Pi-holes: down for 40% of the time; two fail"

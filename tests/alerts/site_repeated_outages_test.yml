@@ -191,7 +191,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: all, target_site: all, site: all, severity: warning, priority: P2, component: site}
             exp_annotations:
-              summary: "The public name: down for 10% of the last ten minutes; it fails"
+              summary: "The public name: down for 10% of the time; it fails"
 
   - name: "SiteNeedsAttention: a failed anchor waits for its own alert"
     interval: 15s
