@@ -15,6 +15,9 @@ constexpr long long kOrdinaryLagBytes = 1 << 20;
 
 // A dump leaves the bloat behind, so half of the size counts as all of the data.
 constexpr double kArrivedRatio = 0.5;
+// The empty tables and indexes that an application creates at its start may be most of a small cluster.
+constexpr double kSmallClusterBytes = 32 << 20;
+constexpr double kSmallArrivedRatio = 0.9;
 constexpr double kEmptyRatio = 0.1;
 // A restore grows by this much within kRestorePatienceSeconds. The application's own writes are usually slower.
 constexpr double kRestoreStepRatio = 0.002;
@@ -26,6 +29,15 @@ constexpr double kSmallestCollapseBytes = 1 << 20;
 constexpr double kLastingSeconds = 3600;
 
 long long StartOf(const SqlLook& look) { return std::llround(1e6 * look.start_unix_seconds); }
+
+// A survey that failed shows no shrinking.
+std::optional<DataSize> SizeAfter(const std::optional<DataSize>& known, const std::optional<DataSize>& measured) {
+  if (!measured) return known;
+  if (measured->is_complete || !known) return measured;
+  return DataSize{.bytes = std::max(known->bytes, measured->bytes),
+                  .databases = std::max(known->databases, measured->databases),
+                  .is_complete = false};
+}
 
 // Not every poll reads the flushed position and the size.
 DataMark MarkOf(const std::string& label, const SqlLook& look, const DataMark& before, const Now& now) {
@@ -41,7 +53,7 @@ DataMark MarkOf(const std::string& label, const SqlLook& look, const DataMark& b
           .next_transaction = look.next_transaction.value_or(0),
           .start_microseconds = StartOf(look),
           .seen_unix_seconds = now.unix_seconds,
-          .size = look.size ? look.size : same.size};
+          .size = SizeAfter(same.size, look.size)};
 }
 
 double BytesOf(const DataMark& mark) { return mark.size ? mark.size->bytes : 0; }
@@ -138,7 +150,9 @@ std::optional<MissingData::Kind> DataWatch::Judge(const DataMark& before, const 
 bool DataWatch::HasCollapsed() const {
   const bool had_collapsed = missing_ == Kind::kCollapsed;
   if (!present_.size || !present_.size->is_complete) return had_collapsed;
-  const double limit_ratio = had_collapsed ? kArrivedRatio : kCollapsedRatio;
+  const bool lost_database = expected_->size && present_.size->databases < expected_->size->databases;
+  const double collapsed_ratio = lost_database ? kEmptyRatio : kCollapsedRatio;
+  const double limit_ratio = had_collapsed ? kArrivedRatio : collapsed_ratio;
   return lasting_.bytes() >= kSmallestCollapseBytes && present_.size->bytes < limit_ratio * lasting_.bytes();
 }
 
@@ -164,8 +178,10 @@ std::optional<MissingData::Kind> DataWatch::JudgeUpgrade(const DataMark& before,
   const bool is_measured = expected_->size && present_.size && present_.size->is_complete;
   const bool sizes_decide = is_measured && expected_bytes > 0;
 
-  if (is_arriving && expected_bytes > 0 && bytes >= kArrivedRatio * expected_bytes) return std::nullopt;
   const bool lacks_database = is_measured && present_.size->databases < expected_->size->databases;
+  const double arrived_ratio = expected_bytes < kSmallClusterBytes ? kSmallArrivedRatio : kArrivedRatio;
+  const bool has_size = expected_bytes > 0 && bytes >= arrived_ratio * expected_bytes;
+  if (is_arriving && has_size && !lacks_database) return std::nullopt;
   if (arrival_.has_old_transactions && present_.size && !sizes_decide && !lacks_database) return std::nullopt;
   if (is_arriving) return Kind::kUpgradeRunning;
   const bool is_empty = sizes_decide ? bytes < kEmptyRatio * expected_bytes : lacks_database && bytes == 0;

@@ -113,6 +113,36 @@ TEST(Upgrade, RestoreThatStallsIsAPageOrATicketUntilItContinues) {
   }
 }
 
+TEST(Upgrade, IsNeitherAnEmptySchemaNorSomeOfTheDatabases) {
+  for (const DataSize& size : {DataSize{.bytes = 5.4e6, .databases = 4}, DataSize{.bytes = 6.8e6, .databases = 3}}) {
+    WatchedCluster c;
+    c.leader().size->bytes = 6.9e6;
+    c.Run(20);
+    c.Replace(c.Server("8000", 18, 0));
+    c.leader().size = size;
+    c.Run(200);
+    EXPECT_THAT(c.Causes(), ElementsAre(kUnproven));
+  }
+}
+
+TEST(Upgrade, IsComparedWithTheSizeFromBeforeAFailedSurvey) {
+  WatchedCluster c;
+  c.Run(20);
+  c.leader().size = DataSize{.is_complete = false};
+  c.Run(20);
+  c.Replace(c.Server("8000", 18, 0));
+  c.Run(200);
+  EXPECT_THAT(c.Causes(), ElementsAre(kEmpty));
+}
+
+TEST(Collapse, NeedsLessIfADatabaseIsGone) {
+  WatchedCluster c;
+  c.Run(20);
+  c.leader().size = DataSize{.bytes = 0.05 * kGigabyte, .databases = 3};
+  c.Run(20);
+  EXPECT_THAT(c.Causes(), ElementsAre("size_collapsed PostgresNeedsAttention"));
+}
+
 TEST(Upgrade, WritesOfTheApplicationAreNoRestore) {
   WatchedCluster c;
   c.leader().size->bytes = 10e6;
