@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <ranges>
+#include <span>
 
 using namespace std::chrono_literals;
 
@@ -37,7 +37,7 @@ JsonValue ToJson(const Dataset& dataset) {
   if (dataset.evicted_keys_total) saved.emplace_back("evicted_keys", *dataset.evicted_keys_total);
   if (!dataset.flushes_total) return saved;
   JsonArray databases;
-  for (auto& database : dataset.databases | std::views::take(kMaxSavedDatabases))
+  for (auto& database : std::span(dataset.databases).first(std::min(dataset.databases.size(), kMaxSavedDatabases)))
     databases.push_back(JsonObject{{"number", database.number}, {"keys", database.keys}, {"expires", database.expires}});
   saved.emplace_back("flushes", *dataset.flushes_total);
   saved.emplace_back("databases", databases);
