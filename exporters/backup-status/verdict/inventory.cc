@@ -1,6 +1,7 @@
 #include "exporters/backup-status/verdict/inventory.h"
 
 #include <algorithm>
+#include <cmath>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -74,17 +75,21 @@ UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options,
 // A damaged archive of uploads does not fail a run that has a dump. But the dump may have been in the part that is
 // lost, so the archive must never have held one.
 void MarkDamagedSideFiles(std::vector<Item>& items) {
-  std::unordered_set<std::string_view> with_dumps;  // These two hold series.
-  std::unordered_set<std::string_view> unread;
+  constexpr double kLongestRunSeconds = 12 * 3600;
+  std::unordered_set<std::string_view> series_with_dumps;
+  std::vector<const Item*> possible_dumps;
   for (const Item& item : items) {
     const bool is_encrypted = item.finding != nullptr && item.finding->kind == FindingKind::kEncrypted;
-    if (item.state == FileState::kValid || is_encrypted) with_dumps.insert(item.series);
-    if (IsPending(item.state)) unread.insert(item.series);
+    const bool is_dump = item.state == FileState::kValid || is_encrypted;
+    if (is_dump) series_with_dumps.insert(item.series);
+    if (is_dump || IsPending(item.state)) possible_dumps.push_back(&item);
   }
   for (Item& item : items) {
     if (!IsBroken(item.state) || item.finding->kind != FindingKind::kWithoutDump || item.file->data) continue;
-    const bool may_be_beside_dump = !with_dumps.empty() || unread.size() > unread.count(item.series);
-    if (!may_be_beside_dump || with_dumps.contains(item.series)) continue;
+    auto is_beside = [&](const Item* dump) {
+      return dump->series != item.series && std::abs(dump->file->start - item.file->start) < kLongestRunSeconds;
+    };
+    if (series_with_dumps.contains(item.series) || std::ranges::none_of(possible_dumps, is_beside)) continue;
     item.is_damaged_side_file = true;
     item.state = FileState::kNotCheckable;
   }

@@ -145,7 +145,7 @@ void FollowSuccessions(const std::vector<Lifetime>& lifetimes, const Schedule& s
     }
     if (predecessor == nullptr) continue;
     predecessor->has_successor = true;
-    Adopt(lifetime.items, lifetime.first(), predecessor->lifetime->last(), false);
+    Adopt(lifetime.items, lifetime.first(), predecessor->lifetime->last(), predecessor->stem == stem);
   }
 }
 

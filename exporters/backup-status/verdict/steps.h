@@ -28,7 +28,7 @@ double StartOfDatedBack(const BackupFile& file, const Schedule& schedule);
 // - The old name is overdue, and a new name began in exactly the run that it first missed. The two differ only in words
 //   with digits, or that run replaced all names.
 //
-// Sizes are compared across a change only in the first case, because the second may pair the wrong databases.
+// Sizes are compared across a change unless more than words with digits differ, which may pair the wrong databases.
 void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double now);
 
 // Compares the listing of the place with this index with the originals, including those that were deleted from the

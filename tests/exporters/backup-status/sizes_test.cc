@@ -127,6 +127,15 @@ TEST(Sizes, ACollapseStandsWhileTheNextRunOverwritesItsFile) {
   EXPECT_EQ(alert_with(48, 1'000'000, true), "");
 }
 
+TEST(Sizes, AnEmptyDatabaseAfterAChangeOfImageIsComparedWithTheOldName) {
+  Watched w(Config("schedule: {every: 1d}, "));
+  std::vector<BackupFile> files = {FileOf(0), FileOf(24), FileOf(48, 390)};
+  for (BackupFile& file : files) file.name.insert(0, file.bytes == 390 ? "pg18_" : "pg15_");
+  w.List(52, "disk", files);
+  for (const BackupFile& file : files) w.Read(52, file);
+  EXPECT_TRUE(w.Show(52).Has("ha_cause_info", {{"cause", "too_small"}}));
+}
+
 TEST(Sizes, TheKeyAcceptsASmallerClusterOfPgbackrest) {
   const PgbackrestInfo info{.status = {},
                             .backups = {{.start = kMidnight, .stop = kMidnight + 60, .database_bytes = 5e9},

@@ -242,6 +242,16 @@ TEST(BackupCauses, ADamagedArchiveBesideADumpIsATicketUnlessItUsedToHoldOne) {
   EXPECT_EQ(alert_with(FileState::kNotCheckable, FileState::kNotCheckable), "BackupFailed");
 }
 
+TEST(BackupCauses, AnOldDumpDoesNotExcuseADamagedArchive) {
+  Watched w("backups: [{name: a, files: {names: '*_%Y%m%d_%H%M.*'}, places: [{name: disk, directory: /a}]}]");
+  BackupFile archive = FileOf(240);
+  archive.name = "site" + archive.name;
+  w.List(241, "disk", {FileOf(0), archive});
+  w.Read(241, FileOf(0));
+  w.Post(241, ContentsLook{archive, {.state = FileState::kTruncated, .kind = FindingKind::kWithoutDump}});
+  EXPECT_EQ(w.Card(241).runbook, "BackupFailed");
+}
+
 TEST(BackupCauses, TheAlertNamesTheBrokenFileWhileTheNextIsWritten) {
   Watched w;
   w.List(6.2, "disk", {FileOf(0), FileOf(6)});
