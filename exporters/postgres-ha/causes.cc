@@ -221,9 +221,9 @@ const Cause kChecksumFailures{"checksum_failures",
                               kDataLost,
                               FaultLevel::kDefect,
                               kTicket};
-const Cause kRoleGone{"role_gone",
-                      "came back without the exporter's login, so the data is probably gone with that role",
-                      kKeepPreviousData, kDataLost, FaultLevel::kDanger};
+const Cause kRoleGone{
+    "role_gone", "came back without the exporter's login: the role is gone with the data, or its password has changed",
+    kKeepPreviousData, kDataLost, FaultLevel::kDanger};
 const Cause kRoleMayBeGone{
     "denied", "rejects the exporter's login, which has worked before, so that role may be gone with the data",
     "Unless its password or pg_hba.conf has changed, check at once whether the server still has the application's "
