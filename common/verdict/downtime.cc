@@ -46,7 +46,7 @@ constexpr double kMaxSavedNumber = 1e7;
 
 void DowntimeWindow::Configure(Duration interval, Duration patience) {
   window_ = std::max(kShortestWindow, kIntervalsPerWindow * interval);
-  interval_ = interval;
+  if (!last_) interval_ = interval;
   patience_ = patience;
 }
 
@@ -63,6 +63,8 @@ void DowntimeWindow::Add(Instant begin, Instant end, double failed_ratio) {
   const Sample before = is_continuous ? *last_ : Sample{begin, begin, 0};
   const bool continues_outage = last_ && last_->failed_ratio == 1 && failed_ratio == 1;
   const Duration half = (begin - before.begin) / 2;
+  // Exporters poll more often after a failure, so the configured interval is only the first estimate.
+  if (is_continuous) interval_ += (begin - before.begin - interval_) / kIntervalsPerWindow;
 
   if (before.failed_ratio > 0 && !episodes_.empty()) {
     episodes_.back().failed_seconds += before.failed_ratio * Seconds(half);
