@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/json.h"
+#include "common/system/network_fault.h"
 #include "common/utf8.h"
 
 namespace {
@@ -77,8 +78,7 @@ void PgbackrestInfo::Merge(const PgbackrestInfo& other) {
   is_readable.insert(other.is_readable.begin(), other.is_readable.end());
   if (other.status.ok()) return;
   const std::string before = status.ok() ? "" : std::string(status.message()) + "; ";
-  status =
-      absl::Status(IsComplete() ? other.status.code() : status.code(), before + std::string(other.status.message()));
+  status = Reworded(IsComplete() ? other.status : status, before + std::string(other.status.message()));
 }
 
 absl::StatusOr<PgbackrestInfo> ReadPgbackrestInfo(const std::string& json, const std::string& stanza) {
