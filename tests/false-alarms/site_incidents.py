@@ -171,7 +171,7 @@ def site_incident_origin_behind_proxy(scene: Scene) -> None:
     config = {"public": {"url": f"http://{RECORD}/health"}, "sites": sites, "resolvers": [{"name": "dns", "address": names.address}]}
     scene.watch("site-probe", config, visitor([names.address]))
     cloud.stop("haproxy")
-    until("the page names the origin", lambda: "Repair cloud, or let the proxy" in scene.exporter.get("/"), 60)
+    until("the page suspects the proxy", lambda: "to which site the proxy at that address" in scene.exporter.get("/"), 60)
 
 
 @setup(seconds=10, up=1)
