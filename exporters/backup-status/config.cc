@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
@@ -222,15 +223,6 @@ std::string AccessAdvice(SourceOptions where) {
          " PARENT. If new backups are private, end each run with: chmod -R g+rX " + folder;
 }
 
-double ReadAcceptedTime(Fields& fields) {
-  constexpr std::string_view kKey = "accept_sizes_until";
-  if (!fields.Has(kKey)) return 0;
-  const std::string text = fields.String(kKey);
-  const absl::StatusOr<double> time = ParseRfc3339(text);
-  if (!time.ok()) fields.Error(kKey, "not a time such as 2026-12-15T02:30:00Z: '" + text + "'");
-  return time.value_or(0);
-}
-
 BackupOptions ReadBackup(Fields& fields) {
   BackupOptions b;
   b.has_retention = fields.Has("retention");
@@ -239,7 +231,7 @@ BackupOptions ReadBackup(Fields& fields) {
   b.schedule = ReadSchedule(fields.Map("schedule"), zone);
   b.retention = fields.Time("retention", 24h * 7, 1min, kYears);
   b.files = ReadFiles(fields.Map("files"), b.schedule);
-  b.files.sizes_accepted_until = ReadAcceptedTime(fields);
+  b.files.sizes_accepted_until = ReadMoment(fields, "accept_sizes_until");
   std::set<std::string> names;
   for (Fields& place : fields.Maps("places")) {
     b.places.push_back(ReadPlace(place, b));

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/endpoint/host_port.h"
 #include "exporters/postgres-ha/config_site.h"
@@ -145,18 +146,6 @@ ApplicationOptions ReadApplication(Fields fields, const ConnectionOptions& expor
   return application;
 }
 
-constexpr char kAcceptanceFormat[] = "%Y-%m-%dT%H:%M:%SZ";
-
-double ReadAcceptedLoss(Fields& fields) {
-  const std::string text = fields.String("accept_data_loss");
-  if (text.empty()) return 0;
-  std::tm time{};
-  const char* rest = strptime(text.c_str(), kAcceptanceFormat, &time);
-  if (rest != nullptr && *rest == '\0') return static_cast<double>(timegm(&time));
-  fields.Error("accept_data_loss", "not a time in UTC such as 2026-03-01T12:00:00Z: '" + text + "'");
-  return 0;
-}
-
 void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing& pacing,
                  std::vector<DataSetOptions>& all) {
   DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
@@ -191,7 +180,7 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing
   if (!set.sites.empty()) site.labels = set.sites.front().labels;
   ReadTargetLabels(fields, {"pg_cluster", "target_site", "member"}, site.labels);
   for (auto& database : fields.Strings("table_statistics")) set.table_databases.push_back(database);
-  set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadAcceptedLoss(fields));
+  set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadMoment(fields, "accept_data_loss"));
   if (fields.Has("application")) {
     if (set.application) fields.Error("application", "is given for another site already, and applies to all sites");
     set.application = ReadApplication(fields.Map("application"), site.connection);
@@ -232,7 +221,7 @@ std::string AcceptanceText(double unix_seconds) {
   const auto seconds = static_cast<std::time_t>(std::clamp(unix_seconds, 0.0, kLastUnixSeconds));
   std::tm time{};
   char text[32];
-  return {text, std::strftime(text, sizeof text, kAcceptanceFormat, gmtime_r(&seconds, &time))};
+  return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &time))};
 }
 
 HostPort EndpointOf(const std::string& url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort()); }

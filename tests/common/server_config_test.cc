@@ -1,6 +1,7 @@
 // What the configuration accepts as an address must be usable.
 #include <gtest/gtest.h>
 
+#include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/http/client.h"
 
@@ -70,6 +71,14 @@ TEST(ServerConfig, AServerHasAHostAndAPort) {
   EXPECT_EQ(Result("db:5432", read), "db:5432");
   for (const std::string text : {"db", ":5432", "db:0", "a,b:5432"})
     EXPECT_TRUE(Result(text, read).starts_with("c.yml:1:1: rw: ")) << text;
+}
+
+TEST(Moment, IsReadAsPeopleAndYamlToolsWriteIt) {
+  for (const std::string text : {"2026-03-01T12:00:00Z", "2026-03-01 12:00:00+00:00", "2026-03-01T13:00:00+01:00"}) {
+    Fields fields = Fields::FromText("c.yml", "since: " + text);
+    EXPECT_EQ(ReadMoment(fields, "since"), 1772366400) << text;
+    EXPECT_TRUE(fields.Finish().ok()) << text;
+  }
 }
 
 }  // namespace server_config_test

@@ -1,4 +1,4 @@
-# acceptance.bad.yml:4:23: accept_data_loss: not a time in UTC such as 2026-03-01T12:00:00Z: 'true'
+# acceptance.bad.yml:4:23: accept_data_loss: not a time such as 2026-03-01T12:00:00Z: 'true'
 clusters:
   - members: [{host: 10.0.0.1}]
     accept_data_loss: true
