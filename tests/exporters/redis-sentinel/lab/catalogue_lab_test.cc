@@ -35,7 +35,7 @@ bool StartsWithAny(const std::string& text, const std::vector<std::string>& pref
 const std::vector<std::string> kSometimes = {
     "ha_cause_", "ha_difference_info", "ha_failed_machine_info", "sentinel_exporter_certificate_",
     "ha_machine_has_server", "ha_unmatched_info",
-    "ha_last_", "ha_change_", "ha_open_outage_", "redis_sentinel_last_failover_",
+    "ha_last_", "ha_change_", "ha_open_outage_", "ha_recent_outages", "ha_since_last_", "redis_sentinel_last_failover_",
     "redis_sentinel_canary_", "redis_sentinel_split_brain_diverged_",
     "redis_sentinel_expected_sentinels", "redis_sentinel_expected_replicas",
     "redis_sentinel_node_loading_remaining_seconds", "redis_sentinel_tilt_start_timestamp_seconds",
