@@ -57,7 +57,8 @@ void LocalWrites::Observe(const Info& node, const Info* master, double canary_pe
     period_ = {.begin = at,
                .on_replica = MarkOf(node, at, at, nullptr),
                .on_master = MarkOf(*master, at, at, nullptr),
-               .removed_before = RemovedKeys(*master), .offset_before_bytes = master->offset_bytes.value_or(0)};
+               .removed_before = RemovedKeys(*master),
+               .offset_before_bytes = master->offset_bytes.value_or(0)};
 }
 
 bool LocalWrites::AreHarmful(Instant now) const {
