@@ -24,7 +24,7 @@ def watch(scene: Scene, names: str) -> list[Pihole]:
 
 
 def keep_failing(piholes: Sequence[Pihole], fail: Action, recover: Action, down_seconds: int, period_seconds: int) -> None:
-    """Goes on in the background, at an exact rhythm, for longer than the set-up is watched."""
+    """Repeats the fault in the background, at an exact period, for longer than the set-up is watched."""
     def repeat() -> None:
         began = time.monotonic()
         for start in range(0, 2 * SECONDS, period_seconds):

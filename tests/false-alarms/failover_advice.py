@@ -155,7 +155,7 @@ def pg_advice_power_cut(scene: Scene) -> None:
     fenced = confirmed(scene)
     rival.host.boot()
     until("the fenced server has started at boot", lambda: accepts_writes(rival.host), 60)
-    until("the client goes on writing", lambda: len(confirmed(scene) - fenced) > 3, 60)
+    until("the client continues to write", lambda: len(confirmed(scene) - fenced) > 3, 60)
     save_data(rival.host, read_runbook("PostgresSplitBrain"))
     saved = saved_writes(rival.host)
     assert max(saved) <= max(fenced) + 1, "the client has written to the fenced server"
