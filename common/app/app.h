@@ -1,10 +1,12 @@
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/app/usual_exporter.h"
 #include "common/config/config.h"
 #include "common/scrape/scrape.h"
 
@@ -28,6 +30,7 @@ struct Exporter {
   std::string (*from_variables)() = nullptr;
   bool local = true;  // without a file or variables it watches the servers of its own host
   bool second_variable_suffices = false;  // It may be set instead of the first one.
+  std::optional<UsualExporter> replaces = {};  // It is a drop-in when that exporter's variables name a server.
 };
 
 // Runs an exporter until SIGTERM or SIGINT: flags, configuration, signals, HTTP, reload (SIGHUP,
