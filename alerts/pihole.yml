@@ -69,15 +69,15 @@ groups:
           summary: >-
             DNS: {{ with printf "pihole:route_down{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
             $labels.environment $labels.team | query }}no name resolves at {{ first . | label "route" }}, which clients use{{
-            else }}these Pi-holes do not resolve names:{{ range printf
-            "pihole:not_resolving{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "pihole" }} {{ .Labels.pihole }}{{ end }}{{ end }}
+            else }}no name resolves at{{ range printf "pihole:not_resolving{namespace=%q,env=%q,environment=%q,team=%q}"
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "pihole" }} {{
+            .Labels.pihole }}{{ end }}{{ end }}
           description: >-
             {{ if printf "pihole:route_down{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}Its clients have no DNS, whatever the other Pi-holes do.{{ else }}Two
-            or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait seconds for
-            every name, or get no response. If every upstream is down, check the internet connection first.{{ end }}{{ range
-            printf "group by (scope, is)
+            $labels.environment $labels.team | query }}Its clients have no DNS, whatever the other Pi-holes do.{{ else }}Each
+            Pi-hole that is named here does not respond or cannot reach its upstream. Clients wait seconds for every name, or
+            get no response. If every upstream is down, check the internet connection first.{{ end }}{{ range printf "group
+            by (scope, is)
             (ha_cause_info{service=~'dns|dns_route',scope!='all',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "scope" }} {{ .Labels.scope
             }}: {{ .Labels.is }}.{{ end }}
@@ -115,10 +115,10 @@ groups:
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
             .Labels.who }} ({{ . }}){{ end }}{{ end }}
           description: >-
-            The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver. stopped:
-            start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its network is
-            down. dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects
-            the exporter.
+            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start pihole-FTL.
+            hung: it accepts connections and does not respond. host_down: the machine or its network is down.
+            dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects the
+            exporter.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDown.md{{ end }}
           dashboard_url: >-
@@ -811,8 +811,7 @@ groups:
           component: dns
           site: all
         annotations:
-          summary: >-
-            {{ $labels.scope }} Pi-holes: down for at least {{ $value | humanizeDuration }}, longer than the objective
+          summary: "DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective"
           description: >-
             An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and no
             name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for reporting.

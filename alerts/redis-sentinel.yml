@@ -463,7 +463,7 @@ groups:
             .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
-            }}. {{ end }}This has lasted longer than a failover may take. Check the master from its console or from a
+            }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or from a
             client's host, because only the link to it may have failed. Read the runbook before you start or promote a
             server: replicas copy whatever their master loads.
           runbook_url: >-
@@ -614,12 +614,12 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            This is longer than Sentinel needs to demote the second master{{ range printf "group by (who, is)
+            This is longer than an orderly change of master takes{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. The network may be partitioned, or no Sentinel
-            may know that node. Writes to the master that is not announced will be lost. The runbook explains how to stop and
-            save them.
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. The network may be partitioned, or a former
+            master may have returned. Writes to the second master will be lost. The runbook explains how to stop and save
+            them.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSplitBrain.md{{ end }}
           dashboard_url: >-
@@ -1531,7 +1531,10 @@ groups:
         annotations:
           summary: >-
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }} missing{{
-            range printf "group by (deployment)
+            range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'no_replica_left',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -1770,9 +1773,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
-            disk is full. A replica would lose in a restart what it has received since. Free space on the disk that CONFIG
-            GET dir names, but delete none of its data files.
+            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
+            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
@@ -1842,8 +1844,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none,
-            it copied a master that did, or a failover promoted a replica without the data. If a node still has the data, run
-            SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it{{ range printf "group by (who, is)
+            it copied a master that did, or a replica without the data was promoted. If a node still has the data, run SAVE
+            there and copy its dump.rdb elsewhere. Do not stop or restart it{{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'emptied',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisDatasetReset',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
@@ -1980,8 +1982,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The exporter's canary writes as a client does, and fails, although the node reports that it is a writable master.
-            Clients have the same problem: writes are refused, the address that the Sentinels announce cannot be reached, or
-            the master hangs for moments. Try a write from an application's host.
+            Clients have the same problem: writes are refused, the master's address cannot be reached, or the master hangs
+            for moments. Try a write from an application's host.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
           dashboard_url: >-
@@ -2756,9 +2758,9 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover) on a busy master does this
-            every time, and the runbook says how to switch without a loss. Test writes are those of the exporter's canary:
-            they are also lost if the data set is reset, or if a restart loses the last second.
+            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
+            stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
+            the data set is reset, or if a restart loses the last second.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
           dashboard_url: >-
@@ -3311,8 +3313,8 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel may then
-            declare the master down{{ range printf "group by (who, is)
+            At maxclients, new connections are refused, including those of health checks and of this exporter{{ range printf
+            "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'no_room',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsNearLimit',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace

@@ -60,12 +60,12 @@ RULES: list[Rule] = [
             or count(pihole:route_down)""",
         summary="""
             DNS: {{ with query "pihole:route_down" }}no name resolves at {{ first . | label "route" }}, which clients use{{ else
-            }}these Pi-holes do not resolve names:{{ range query "pihole:not_resolving" | sortByLabel "pihole"
+            }}no name resolves at{{ range query "pihole:not_resolving" | sortByLabel "pihole"
             }} {{ .Labels.pihole }}{{ end }}{{ end }}""",
         description="""
             {{ if query "pihole:route_down" }}Its clients have no DNS, whatever the other Pi-holes do.{{ else
-            }}Two or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait
-            seconds for every name, or get no response. If every upstream is down, check the internet connection first.{{ end
+            }}Each Pi-hole that is named here does not respond or cannot reach its upstream. Clients wait seconds for every
+            name, or get no response. If every upstream is down, check the internet connection first.{{ end
             }}{{ range query "group by (scope, is) (ha_cause_info{service=~'dns|dns_route',scope!='all'})" | sortByLabel "scope" }} {{
             .Labels.scope }}: {{ .Labels.is }}.{{ end }}""",
         dashboard=OVERVIEW),
@@ -79,7 +79,7 @@ RULES: list[Rule] = [
             {{ $labels.pihole }}: does not resolve names{{ range printf "pihole:state:fresh{pihole='%s'} == 1"
             $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown"),
         description="""
-            The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver.
+            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout.
             stopped: start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its
             network is down. dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53,
             or it rejects the exporter.""",
@@ -341,7 +341,7 @@ RULES: list[Rule] = [
               max_over_time(pihole:none_resolves_seconds[70m]) >= on () group_left () max(pihole:rto_objective_seconds)
             )""",
         summary="""
-            {{ $labels.scope }} Pi-holes: down for at least {{ $value | humanizeDuration }}, longer than the objective""",
+            DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective""",
         description="""
             An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and
             no name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for

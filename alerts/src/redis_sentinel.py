@@ -180,7 +180,7 @@ RULES: list[Rule] = [
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
             (""" + OBSTACLE + """)" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
-            end }}This has lasted longer than a failover may take. Check the master from its console or from a client's host,
+            end }}This has lasted longer than the objective allows. Check the master from its console or from a client's host,
             because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
             whatever their master loads.""",
         dashboard=FAILOVER, of="scope"),
@@ -239,10 +239,9 @@ RULES: list[Rule] = [
             {{ $labels.scope }}: two masters accepted writes at the same time, for at least {{ $value | humanizeDuration
             }}""",
         description="""
-            This is longer than Sentinel needs to demote the second master""" + causes("redis") + """.
-            The network may be partitioned, or no
-            Sentinel may know that node. Writes to the master that is not announced will be lost. The runbook explains
-            how to stop and save them.""",
+            This is longer than an orderly change of master takes""" + causes("redis") + """.
+            The network may be partitioned, or a former master may have returned. Writes to the second master will be lost. The
+            runbook explains how to stop and save them.""",
         dashboard=FAILOVER, of="scope"),
 
     alert(
@@ -347,7 +346,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_possible:fresh == 0""",
         summary="""
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }}
-            missing""",
+            missing""" + causes("redis", "master_name", "no_replica_left"),
         description="""
             Fewer replicas than expected respond and are connected to the master""" + causes("redis", "master_name") + """.
             Find out which one is missing, and
@@ -469,7 +468,7 @@ RULES: list[Rule] = [
             )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file",
         description="""
-            The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over.
+            The node refuses writes and even PING.
             Usually the disk is full. A replica would lose in a restart what it has received since.
             Free space on the disk that CONFIG GET dir names, but delete none of its data files.""",
         dashboard=HEALTH, of="master_name"),
@@ -594,7 +593,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data",
         description="""
             At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or
-            none, it copied a master that did, or a failover promoted a replica without the data. If a node still has
+            none, it copied a master that did, or a replica without the data was promoted. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it"""
         + _causes_of("RedisDatasetReset", "emptied") + ".",
         dashboard=FAILOVER, of="master_name"),
@@ -672,8 +671,7 @@ RULES: list[Rule] = [
             {{ if $labels.sentinel }}Sentinel {{ $labels.sentinel }}{{ else }}{{ $labels.master_name }}/{{ $labels.node }}{{ end
             }}: {{ $value | humanizePercentage }} of the allowed clients are connected""" + OF_DEPLOYMENT,
         description="""
-            At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel
-            may then declare the master down"""
+            At maxclients, new connections are refused, including those of health checks and of this exporter"""
         + _causes_of("RedisClientsNearLimit", "no_room") + ".",
         dashboard=HEALTH, of="master_name"),
 
@@ -699,8 +697,8 @@ RULES: list[Rule] = [
             humanizeDuration }} of the last three minutes""",
         description="""
             The exporter's canary writes as a client does, and fails, although the node reports that it is a
-            writable master. Clients have the same problem: writes are refused, the address that the Sentinels
-            announce cannot be reached, or the master hangs for moments. Try a write from an application's host.""",
+            writable master. Clients have the same problem: writes are refused, the master's address
+            cannot be reached, or the master hangs for moments. Try a write from an application's host.""",
         dashboard=FAILOVER, of="master_name"),
 
     # Blindness: the state is unknown.
@@ -950,9 +948,9 @@ RULES: list[Rule] = [
             "redis:lost_seconds:missed{scope=%q}" $labels.scope | query }}, {{ .Value | humanizeDuration }} of work
             and more than the objective allows{{ end }}""",
         description="""
-            Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover) on a busy master
-            does this every time, and the runbook says how to switch without a loss. Test writes are those of the
-            exporter's canary: they are also lost if the data set is reset, or if a restart loses the last second.""",
+            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are stopped
+            first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if the data set
+            is reset, or if a restart loses the last second.""",
         dashboard=FAILOVER, of="scope"),
 
     alert(

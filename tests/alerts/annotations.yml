@@ -173,7 +173,7 @@ PiholeDnsEngineFailed:
 PiholeDown:
   dashboard: sentinel-component-health
   description: >-
-    The mandatory DNS probes fail. Clients that query this Pi-hole first wait for their second resolver. stopped: start
+    The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start
     pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its network is down.
     dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects the
     exporter.
@@ -235,7 +235,7 @@ PiholeUpstreamDead:
 PiholesDown:
   dashboard: sentinel-ha-overview
   description: >-
-    Two or more Pi-holes, or all of them, do not respond or cannot reach their upstream. Their clients wait seconds for
+    Each Pi-hole that is named here does not respond or cannot reach its upstream. Clients wait seconds for
     every name, or get no response. If every upstream is down, check the internet connection first.
 
 # ---- alerts/postgres-ha.yml
@@ -470,7 +470,7 @@ PostgresWriteRouteReadOnly:
 RedisAofWriteFailing:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
-    The node refuses writes and even PING. If it is a master, Sentinel considers it down and fails over. Usually the
+    The node refuses writes and even PING. Usually the
     disk is full. A replica would lose in a restart what it has received since. Free space on the disk that CONFIG GET
     dir names, but delete none of its data files.
 RedisBacklogTooSmall:
@@ -482,13 +482,13 @@ RedisCanaryFailing:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
     The exporter's canary writes as a client does, and fails, although the node reports that it is a writable master.
-    Clients have the same problem: writes are refused, the address that the Sentinels announce cannot be reached, or the
+    Clients have the same problem: writes are refused, the master's address cannot be reached, or the
     master hangs for moments. Try a write from an application's host.
 RedisClientsNearLimit:
   dashboard: sentinel-component-health?var-scope={master_name}
   description: >-
-    At maxclients, new connections are refused, including those of Sentinel and of this exporter. Sentinel may then
-    declare the master down.
+    At maxclients, new connections are refused, including those of health checks and of this
+    exporter.
 RedisClientsRefused:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
@@ -503,7 +503,7 @@ RedisDatasetReset:
   dashboard: sentinel-failover?var-scope={master_name}
   description: >-
     At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none, it
-    copied a master that did, or a failover promoted a replica without the data. If a node still has the data, run SAVE
+    copied a master that did, or a replica without the data was promoted. If a node still has the data, run SAVE
     there and copy its dump.rdb elsewhere. Do not stop or restart it.
 RedisDownAfterTooLong:
   dashboard: sentinel-failover?var-scope={master_name}
@@ -562,7 +562,7 @@ RedisLostWithSite:
 RedisNoMaster:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    This has lasted longer than a failover may take. Check the master from its console or from a client's
+    This has lasted longer than the objective allows. Check the master from its console or from a client's
     host, because only the link to it may have failed. Read the runbook before you start or promote a server: replicas
     copy whatever their master loads.
 RedisNoSentinelAnswers:
@@ -650,8 +650,8 @@ RedisSentinelsDisagree:
 RedisSplitBrain:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    This is longer than Sentinel needs to demote the second master. The network may be partitioned, or no Sentinel may
-    know that node. Writes to the master that is not announced will be lost. The runbook explains how to stop and save them.
+    This is longer than an orderly change of master takes. The network may be partitioned, or a former master
+    may have returned. Writes to the second master will be lost. The runbook explains how to stop and save them.
 RedisWeakened:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -662,8 +662,8 @@ RedisWriteRouteDown:
 RedisWritesLost:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    Writes that were confirmed to clients are gone. A SENTINEL FAILOVER (kind switchover) on a busy master does this
-    every time, and the runbook says how to switch without a loss. Test writes are those of the exporter's canary: they
+    Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes
+    are stopped first, as the runbook describes. Test writes are those of the exporter's canary: they
     are also lost if the data set is reset, or if a restart loses the last second.
 RedisWritesRefused:
   dashboard: sentinel-component-health?var-scope={master_name}

@@ -17,7 +17,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, priority: P1, component: dns, site: all}
             exp_annotations:
-              summary: "DNS: these Pi-holes do not resolve names: a b"
+              summary: "DNS: no name resolves at a b"
       - {eval_time: 300s, alertname: PiholesDown}
 
   - name: "PiholesDown: one with a dead upstream counts, whatever it still knows"

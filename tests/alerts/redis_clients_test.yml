@@ -52,7 +52,7 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 1m 0s"
-              description: "n1: it is full. This has lasted longer than a failover may take. Check the master from its
+              description: "n1: it is full. This has lasted longer than the objective allows. Check the master from its
                 console or from a client's host, because only the link to it may have failed. Read the runbook before
                 you start or promote a server: replicas copy whatever their master loads."
 
@@ -88,7 +88,7 @@ tests:
           - exp_labels: {service: redis, scope: a, severity: critical, priority: P0, component: redis, site: all, master_name: a}
             exp_annotations:
               summary: "a: new clients have failed for 30s"
-              description: "n1: it is forgotten. This has lasted longer than a failover may take. Check the master from
+              description: "n1: it is forgotten. This has lasted longer than the objective allows. Check the master from
                 its console or from a client's host, because only the link to it may have failed. Read the runbook
                 before you start or promote a server: replicas copy whatever their master loads."
 

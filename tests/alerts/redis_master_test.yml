@@ -70,7 +70,7 @@ tests:
             exp_annotations:
               summary: "a: no writable master for 1m 0s"
               description: >-
-                n2: it could not save. No failover: they are in TILT. This has lasted longer than a failover may take.
+                n2: it could not save. No failover: they are in TILT. This has lasted longer than the objective allows.
                 Check the master from its console or from a client's host, because only the link to it may have failed.
                 Read the runbook before you start or promote a server: replicas copy whatever their master loads.
 

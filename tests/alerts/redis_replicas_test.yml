@@ -184,6 +184,24 @@ tests:
         exp_samples:
           - {labels: '{master_name="a"}', value: 1}
 
+  - name: "RedisReplicaMissing: says that a plain pair has lost its only replica"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="redis",scope="a"}', values: 1x20}
+      - {series: 'redis_sentinel_known_replicas{master_name="a"}', values: 1x20}
+      - {series: 'redis_sentinel_node_up{master_name="a",node="n1"}', values: 1x20}
+      - {series: 'ha_cause_info{service="redis",scope="a",cause="no_replica_left",who="n1",is="it has no replica left"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RedisReplicaMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, priority: P2, component: redis, site: all, master_name: a}
+            exp_annotations:
+              summary: "a: 1 replica is missing; n1: it has no replica left"
+              description: >-
+                Fewer replicas than expected respond and are connected to the master; n1: it has no replica left. Find out which
+                one is missing, and whether it is down, is loading its data, or cannot replicate.
+
   - name: "RedisSentinelMissing: also for a master that is alone on purpose"
     interval: 15s
     input_series:

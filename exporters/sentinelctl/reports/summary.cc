@@ -63,7 +63,7 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"NeedsAttention", "needs attention"},
     {"PiholeApiDead", "DNS is up, but its API fails"},
     {"PiholeListFailing", "lists that cannot be downloaded: {{$value}}"},
-    {"PiholesDown", "Pi-holes do not resolve names"},
+    {"PiholesDown", "names do not resolve"},
     {"PostgresDataLost", "at least {{$value | humanize1024}}B of WAL was lost", ValueSign::kPositive},
     {"PostgresDataLost", "data is missing"},
     {"PostgresDcsAlarm", "etcd has raised an alarm and accepts no writes"},
