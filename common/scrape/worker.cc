@@ -11,6 +11,7 @@
 
 #include "common/log.h"
 #include "common/system/internal_error.h"
+#include "common/system/threads.h"
 
 using namespace std::chrono_literals;
 
@@ -93,7 +94,7 @@ Worker::Worker(Target t, std::string g, std::shared_ptr<Worker> predecessor)
   });
   try {
     if (target.shares_threads) share_ = std::make_unique<PoolWork>([this] { return TakeTurn(); });
-    else thread_ = std::thread([this] { Run(); });
+    else thread_ = NewThread("polling", [this] { Run(); });
   } catch (const std::system_error&) {
     inbox_.With([](Inbox& i) { i.stopped = Clock::now(); });
     ended_.With([](bool& ended) { ended = true; });

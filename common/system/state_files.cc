@@ -11,6 +11,7 @@
 
 #include "common/guarded.h"
 #include "common/log.h"
+#include "common/system/threads.h"
 #include "common/system/descriptor.h"
 #include "common/system/internal_error.h"
 
@@ -146,7 +147,7 @@ struct StateWriter::State {
 };
 
 StateWriter::StateWriter() : state_(std::make_shared<State>()) {
-  state_->thread = std::thread([state = state_.get()] { state->Run(); });
+  state_->thread = NewThread("saving the state", [state = state_.get()] { state->Run(); });
 }
 
 StateWriter::~StateWriter() {
