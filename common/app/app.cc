@@ -8,8 +8,10 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <system_error>
 
 #include "common/app/configuration.h"
+#include "common/app/drop_in.h"
 #include "common/app/flags.h"
 #include "common/app/installation.h"
 #include "common/app/running.h"
@@ -41,6 +43,19 @@ std::string Variables(const Exporter& exporter) {
   for (auto& [name, meaning] : exporter.variables)
     text += "  " + name + std::string(width + 2 - name.size(), ' ') + meaning + '\n';
   return "\nPEER_URLS is a comma-separated list of other exporters for the page /service. The key `peers` overrides it.\n" + text;
+}
+
+std::string DropInHelp(const Exporter& exporter) {
+  if (!exporter.replaces) return "";
+  const UsualExporter& usual = *exporter.replaces;
+  std::string text = "\nOtherwise it replaces " + std::string(usual.name) + " if that exporter's settings name a server, and also serves\n" +
+                     "the usual series on port " + std::to_string(usual.port) + ":\n";
+  for (const UsualSetting& setting : usual.settings) {
+    if (setting.use != UsualSetting::kServer) continue;
+    const std::string flag = setting.flag.empty() ? "" : "; or --" + std::string(setting.flag);
+    text += "  " + std::string(setting.variable) + "  " + std::string(setting.text) + flag + '\n';
+  }
+  return text;
 }
 
 std::vector<Flag> Flags(const Exporter& exporter) {
@@ -117,30 +132,74 @@ std::string Use(const std::vector<Flag>& flags) {
 
 constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: only site-probe-exporter uses a proxy, by its key proxy";
 
+// Returns the configuration of a drop-in, which is empty for another exporter, and the warnings about ignored settings.
+absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, const std::string& config_file,
+                                                     const SplitArguments& arguments) {
+  auto read = IsDropIn(exporter, config_file) ? exporter.replaces->configuration() : UsualConfiguration();
+  if (!read.ok()) return read;
+  for (auto& more : {IgnoredVariables(exporter, config_file), arguments.flag_warnings})
+    read->warnings.insert(read->warnings.end(), more.begin(), more.end());
+  return read;
+}
+
+std::vector<Listener> ListenersOf(const Exporter& exporter, const Flag& flag, bool is_drop_in) {
+  if (is_drop_in) return DropInListeners(exporter, flag.given.empty() ? std::nullopt : std::optional(flag.value));
+  if (exporter.replaces && (flag.value + ",").find(":" + std::to_string(exporter.replaces->port) + ",") != flag.value.npos)
+    Log(Level::kWarn, "a scrape job for " + std::string(exporter.replaces->name) + " gets none of its series from this port: " +
+                          "start the exporter with that one's variables, or use /discovery");
+  return {{flag.value}};
+}
+
+absl::StatusOr<Running::HttpServers> Listen(const Exporter& exporter, const std::vector<Listener>& listeners,
+                                            Running* running, WebGuard* guard) {
+  Running::HttpServers servers;
+  for (const Listener& listener : listeners) {
+    auto answer = [running, guard, series = listener.series](const HttpRequest& request) {
+      return guard->Answer(request, [&](auto& allowed) { return running->Answer(allowed, series); });
+    };
+    const std::string usual = exporter.replaces ? "the series of " + std::string(exporter.replaces->name) : "";
+    auto server = HttpServer::Start(listener.addresses, answer, guard->tls());
+    const bool is_last_chance = servers.empty() && &listener == &listeners.back();
+    if (!server.ok() && (listener.is_required || is_last_chance)) return server.status();
+    if (!server.ok()) {
+      Log(Level::kWarn, "starting without the port for " + (listener.series == Series::kOwn ? "its own series" : usual),
+          {{"error", std::string(server.status().message())}});
+      continue;
+    }
+    const std::string port = std::to_string((*server)->port());
+    if (servers.empty())
+      Log(Level::kInfo, "listening", {{"program", exporter.name}, {"version", LongVersion()},
+                                      {"address", listener.addresses}, {"port", port}});
+    if (!servers.empty() || listener.series != Series::kOwn)
+      Log(Level::kInfo, "serving " + (listener.series == Series::kOwn ? "its own series" : usual),
+          {{"address", listener.addresses}, {"port", port}});
+    servers.push_back(*std::move(server));
+  }
+  return servers;
+}
+
 // Runs until a signal; never returns, because other threads may still be at work.
-[[noreturn]] void Run(const Exporter& exporter, const std::vector<Flag>& flags) {
+[[noreturn]] void Run(const Exporter& exporter, const std::vector<Flag>& flags, const UsualConfiguration& drop_in) {
   PrepareProcess();
+  for (auto& warning : drop_in.warnings) Log(Level::kWarn, warning);
+  const bool is_drop_in = !drop_in.yaml.empty();
+  const auto listeners = ListenersOf(exporter, FindFlag(flags, "web.listen-address"), is_drop_in);
   Running::Options options{Value(flags, "config.file"), Value(flags, "state.dir"),
                            Value(flags, "web.telemetry-path"),
-                           !Value(flags, "web.enable-lifecycle").empty()};
+                           !Value(flags, "web.enable-lifecycle").empty(), drop_in};
+  if (is_drop_in) options.usual_metrics_path = UsualValue(*exporter.replaces, UsualSetting::kMetricsPath);
+  if (options.usual_metrics_path.empty()) options.usual_metrics_path = options.metrics_path;
   if (options.state_directory.empty()) SetInstallationId(Value(flags, "web.listen-address"));
   // Never destroyed: threads of it may be stuck in a system call when the program ends.
   auto* running = new Running(exporter, std::move(options));
   auto guard = WebGuard::Open(Value(flags, "web.config.file"));
   if (!guard.ok()) _exit(Complain(exporter.name, std::string(guard.status().message()), 1));
   if (!running->Load().empty()) _exit(1);
-  const auto tls = (*guard)->tls();
-  auto answer = [running, guard = guard->release()](const HttpRequest& request) {
-    return guard->Answer(request, [&](auto& allowed) { return running->Answer(allowed); });
-  };
-  auto server = HttpServer::Start(Value(flags, "web.listen-address"), answer, tls);
-  if (!server.ok()) _exit(Complain(exporter.name, std::string(server.status().message()), 1));
-  Log(Level::kInfo, "listening", {{"program", exporter.name}, {"version", LongVersion()},
-                                  {"address", Value(flags, "web.listen-address")},
-                                  {"port", std::to_string((*server)->port())}});
+  auto servers = Listen(exporter, listeners, running, guard->get());
+  if (!servers.ok()) _exit(Complain(exporter.name, std::string(servers.status().message()), 1));
   if (auto names = UnusedProxyVariables(); !names.empty())
     Log(Level::kWarn, kProxyVariablesIgnored, {{"variables", names}});
-  running->Serve(**server);
+  running->Serve(*servers);
   _exit(0);
 }
 
@@ -149,17 +208,25 @@ constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: only sit
 int Main(const Exporter& exporter, int argc, char** argv) {
   const auto defaults = Flags(exporter);
   auto flags = defaults;
-  if (auto parsed = ParseFlags(argc, argv, flags); !parsed.ok())
+  const auto arguments = TakeUsualFlags(exporter, {argv, argv + argc});
+  if (!arguments.ok()) return Complain(exporter.name, std::string(arguments.status().message()), 2);
+  std::vector<char*> own = ArgumentPointers(arguments->own);
+  if (auto parsed = ParseFlags(static_cast<int>(arguments->own.size()), own.data(), flags); !parsed.ok())
     return Complain(exporter.name, std::string(parsed.message()), 2);
   auto on = [&](std::string_view name) { return !Value(flags, name).empty(); };
   if (on("help"))
-    return std::fputs((Usage(exporter.name, exporter.summary, defaults) + Variables(exporter)).c_str(), stdout), 0;
+    return std::fputs((Usage(exporter.name, exporter.summary, defaults) + Variables(exporter) + DropInHelp(exporter)).c_str(), stdout), 0;
   if (on("version"))
     return std::printf("%s %s\n", exporter.name.c_str(), LongVersion().c_str()), 0;
   if (auto wrong = Use(flags); !wrong.empty()) return Complain(exporter.name, wrong, 2);
   if (on("list-metrics"))
     return std::fputs(ListMetrics(Value(flags, "list-metrics") == "json").c_str(), stdout), 0;
   if (on("list-causes")) return std::fputs(ListCauses().c_str(), stdout), 0;
+  if (!arguments->usual_flags.empty() && !IsDropIn(exporter, Value(flags, "config.file")))
+    return Complain(exporter.name, arguments->usual_flags.front() + " is a flag of " + std::string(exporter.replaces->name) +
+                                       ", and is accepted only if that exporter's settings name the server (see --help)", 2);
+  const auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments);
+  if (!drop_in.ok()) return Complain(exporter.name, std::string(drop_in.status().message()), 1);
   if (on("check-config")) {
     PrepareProcess();
     ConfigureLog(Level::kError, LogFormat::kLogfmt);  // what is wrong stands in the answer
@@ -172,12 +239,17 @@ int Main(const Exporter& exporter, int argc, char** argv) {
       return Complain(exporter.name, std::string(web.status().message()), 1);
     if (auto names = UnusedProxyVariables(); !names.empty())
       std::fprintf(stderr, "warning: %s (%s)\n", kProxyVariablesIgnored, names.c_str());
+    for (auto& warning : drop_in->warnings) std::fprintf(stderr, "warning: %s\n", warning.c_str());
     const bool connect = Value(flags, "check-config") == "connect";
     int code = 1;
-    Contain("checking the configuration", [&] { code = CheckConfig(exporter, Value(flags, "config.file"), connect); })
+    Contain("checking the configuration", [&] { code = CheckConfig(exporter, Value(flags, "config.file"), drop_in->yaml, connect); })
         .IgnoreError();
     std::fflush(nullptr);
     _exit(code);  // a target may be stuck in a system call
   }
-  Run(exporter, flags);
+  try {
+    Run(exporter, flags, *drop_in);
+  } catch (const std::system_error& error) {  // NewThread() has logged what to do.
+    _exit(Complain(exporter.name, std::string("cannot start: ") + error.what(), 1));
+  }
 }

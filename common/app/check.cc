@@ -164,8 +164,8 @@ void PrintMissingLines(const std::vector<CoverageGap>& gaps) {
 
 }  // namespace
 
-int CheckConfig(const Exporter& exporter, const std::string& file, bool connect) {
-  auto config = OpenConfiguration(exporter, file);
+int CheckConfig(const Exporter& exporter, const std::string& file, const std::string& drop_in_yaml, bool connect) {
+  auto config = OpenConfiguration(exporter, file, drop_in_yaml);
   Peers peers;
   auto groups = config.ok() ? peers.Load(exporter, *config, {}) : config.status();
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())

@@ -5,15 +5,11 @@
 #include "common/text/json_writer.h"
 #include "common/text/strings.h"
 
-namespace {
-
-bool ByVariables(const Exporter& exporter) {
+bool HasOwnVariables(const Exporter& exporter) {
   if (exporter.from_variables == nullptr) return false;
   auto is_given = [&](std::size_t index) { return !Listed(exporter.variables[index].first).empty(); };
   return is_given(0) || (exporter.second_variable_suffices && is_given(1));
 }
-
-}  // namespace
 
 bool IsSet(const std::string& variable) {
   const char* value = std::getenv(variable.c_str());
@@ -71,9 +67,11 @@ std::string ListOf(const std::string& key, const std::vector<std::string>& items
   return key + ": [" + Join(items, ", ") + "]";
 }
 
-absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file) {
+absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file,
+                                         const std::string& drop_in_yaml) {
   if (!file.empty()) return Fields::FromFile(file);
-  if (ByVariables(exporter)) return Fields::FromText("(environment)", exporter.from_variables());
+  if (!drop_in_yaml.empty()) return Fields::FromText("(environment)", drop_in_yaml);
+  if (HasOwnVariables(exporter)) return Fields::FromText("(environment)", exporter.from_variables());
   const std::string what = exporter.variables.empty() ? "" : exporter.variables.front().first;
   // After `docker run -e NAME=$UNSET` it would be wrong to monitor the servers inside that container.
   if (std::getenv(what.c_str()) != nullptr)
@@ -88,7 +86,8 @@ absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::st
   return absl::InvalidArgumentError("nothing to monitor: use --config.file=FILE, or set " + what);
 }
 
-std::string ConfigurationName(const Exporter& exporter, const std::string& file) {
+std::string ConfigurationName(const Exporter& exporter, const std::string& file, const std::string& drop_in_yaml) {
   if (!file.empty()) return file;
-  return ByVariables(exporter) ? "none, using environment variables" : "none, monitoring the servers on this host";
+  if (!drop_in_yaml.empty()) return "none, using the variables of " + std::string(exporter.replaces.value().name);
+  return HasOwnVariables(exporter) ? "none, using environment variables" : "none, monitoring the servers on this host";
 }

@@ -8,15 +8,19 @@
 // An exporter's configuration comes from --config.file, or else from environment variables, as is usual for a
 // container. Without either, it monitors the servers on its own host.
 
-// Opens the configuration. Fails if the exporter needs a file or variables and has neither.
-absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file);
+// Opens the configuration. Fails if the exporter needs a file or variables and has neither. A drop-in passes what it
+// has made of the usual exporter's variables.
+absl::StatusOr<Fields> OpenConfiguration(const Exporter& exporter, const std::string& file,
+                                         const std::string& drop_in_yaml = "");
 // Returns the name of the configuration for the log.
-std::string ConfigurationName(const Exporter& exporter, const std::string& file);
+std::string ConfigurationName(const Exporter& exporter, const std::string& file, const std::string& drop_in_yaml = "");
+// Whether the exporter's own variables name its servers.
+bool HasOwnVariables(const Exporter& exporter);
 
 // Implements --check-config. It prints the errors of the configuration, or else one line for each target. With
 // `connect` it also polls every target, including those that it discovers, and prints the result and the gaps
 // in coverage. Returns the exit code: 1 if the file is invalid or a target fails, and otherwise 0.
-int CheckConfig(const Exporter& exporter, const std::string& file, bool connect);
+int CheckConfig(const Exporter& exporter, const std::string& file, const std::string& drop_in_yaml, bool connect);
 
 // The top-level keys that every exporter has. `machines` and `peers` may come from the file that `include` names.
 struct SharedKeys {

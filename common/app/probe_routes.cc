@@ -20,6 +20,12 @@ bool IsHostAndOptionalPort(const std::string& text) {
   return parsed.ok() && !parsed->host.empty() && std::all_of(text.begin(), text.end(), allowed);
 }
 
+HttpResponse PageResponse(const ProbeSet::SharedPage& page) {
+  return {.content_type = std::string(ContentType(Format::kText)), .body = "", .pieces = [page](const TextSink& sink) {
+            page->Write(sink);
+          }};
+}
+
 }  // namespace
 
 HttpResponse DiscoveryResponse(const ProbeSet& probes, const HttpRequest& request, bool discovering) {
@@ -36,11 +42,24 @@ HttpResponse ProbeResponse(ProbeSet& probes, const HttpRequest& request, bool di
   const std::string target = QueryParameter(request.query, "target");
   if (target.empty()) return ErrorResponse(400, "use /probe?target=NAME: /discovery lists the targets");
   auto page = probes.Probe(target, deadline);
-  if (page.ok())
-    return {.content_type = std::string(ContentType(Format::kText)),
-            .body = "",
-            .pieces = [shared = *page](const TextSink& sink) { shared->Write(sink); }};
+  if (page.ok()) return PageResponse(*page);
   const std::string reason(page.status().message());
   if (!absl::IsNotFound(page.status())) return ErrorResponse(503, reason);
   return discovering ? ErrorResponse(503, kStillDiscovering) : ErrorResponse(404, reason);
+}
+
+HttpResponse UsualResponse(ProbeSet& probes, const std::vector<std::string>& targets, const std::string& own_series,
+                           const Deadline& deadline) {
+  const auto merged = std::make_shared<ProbePage>();
+  for (const std::string& target : targets) {
+    const auto page = probes.Probe(target, deadline);
+    if (!page.ok()) return ErrorResponse(503, std::string(page.status().message()));
+    // A copy shares the page's tables, which may be too large to render at once.
+    if (&target == &targets.front())
+      *merged = **page;
+    else
+      merged->AddText((*page)->Render());
+  }
+  merged->AddText(own_series);
+  return PageResponse(merged);
 }

@@ -39,6 +39,7 @@ constexpr Duration kScrapeTimeout = 9500ms;  // of a client that does not say
 constexpr Duration kDrainAtMost = 12s, kFlushAtMost = 2s, kReloadAtMost = 30s;
 constexpr Duration kStateFreeWithin = 2s;  // an earlier process may still be ending
 constexpr Duration kLeaveAtOnce = 1s;
+constexpr Duration kReadinessCheckInterval = 20ms;
 
 // What requests are counted by, besides the path of the metrics; all others are "other".
 constexpr std::string_view kPaths[] = {"/",        "/-/healthy", "/-/ready",     "/-/reload",    "/report",
@@ -189,7 +190,7 @@ std::string Running::Load() {
 }
 
 std::string Running::ReadAndApply() {
-  auto config = OpenConfiguration(exporter_, options_.config_file);
+  auto config = OpenConfiguration(exporter_, options_.config_file, options_.drop_in.yaml);
   auto groups = config.ok() ? peers_.Load(exporter_, *config, groups_) : config.status();
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())
     LogLines(Level::kWarn, "check the configuration", warnings);
@@ -210,7 +211,7 @@ std::string Running::ReadAndApply() {
   targets_ = scraper_.States().size();
   const std::string& state = options_.state_directory;
   Log(Level::kInfo, first ? "configuration read" : "configuration reloaded",
-      {{"file", ConfigurationName(exporter_, options_.config_file)},
+      {{"file", ConfigurationName(exporter_, options_.config_file, options_.drop_in.yaml)},
        {"targets", std::to_string(targets_)},
        {"state", state.empty() ? "not saved, so outages are lost at a restart" : state}});
   return "";
@@ -232,14 +233,44 @@ std::string_view Running::Phase() {
   return was_ready_ ? "ok" : "starting";
 }
 
+std::string Running::OwnSeries(const Deadline& deadline, Format format) {
+  Instant begin = Clock::now();
+  if (!options_.state_directory.empty()) NoteStateDirectory(!writer_.failing());
+  std::string page = scraper_.Scrape(deadline, format);
+  ObserveScrape(Seconds(Clock::now() - begin));
+  return page;
+}
+
 HttpResponse Running::Metrics(const HttpRequest& request) {
   auto format = WantsOpenMetrics(request.accept) ? Format::kOpenMetrics : Format::kText;
-  Instant begin = Clock::now();
+  return {200, std::string(ContentType(format)), OwnSeries(ScrapeDeadline(request), format)};
+}
+
+HttpResponse Running::UsualMetrics(const HttpRequest& request, bool with_own_series) {
+  if (draining_) return TextResponse(503, "draining\n");
   const Deadline deadline = ScrapeDeadline(request);
-  if (!options_.state_directory.empty()) NoteStateDirectory(!writer_.failing());
-  HttpResponse response{200, std::string(ContentType(format)), scraper_.Scrape(deadline, format)};
-  ObserveScrape(Seconds(Clock::now() - begin));
-  return response;
+  // The usual exporter queries its server at each scrape, so even its first page says whether the server is up.
+  const Deadline first_polls = deadline.AtMost((deadline.at() - Clock::now()) / 2);
+  while (Phase() == "starting" && !first_polls.Over()) first_polls.AtMost(kReadinessCheckInterval).Sleep();
+  const std::string own_series = with_own_series ? OwnSeries(deadline, Format::kText) : "";
+  return UsualResponse(probes_, options_.drop_in.targets, own_series, deadline);
+}
+
+HttpResponse Running::RouteOnUsualPort(const HttpRequest& request, Series series) {
+  const UsualExporter& usual = exporter_.replaces.value();
+  if (request.method != "GET") return Route(request);
+  if (request.path == options_.usual_metrics_path)
+    return UsualMetrics(request, series == Series::kBoth && request.path == options_.metrics_path);
+  if (usual.is_monitored != nullptr && request.path == usual.target_path) {
+    if (usual.is_monitored(QueryParameter(request.query, "target"))) return UsualMetrics(request, false);
+    return TextResponse(400, "the exporter monitors only the server that it was started with\n");
+  }
+  // A job that got only our own series from this port would stay green, and see nothing.
+  if (series == Series::kUsual && request.path == options_.metrics_path) return TextResponse(404, "not found\n");
+  HttpRequest ours = request;
+  for (const auto& [alias, path] : usual.aliases)
+    if (request.path == alias) ours.path = path;
+  return Route(ours);
 }
 
 HttpResponse Running::AskReload(const HttpRequest& request) {
@@ -323,8 +354,8 @@ HttpResponse Running::Route(const HttpRequest& request) {
   return TextResponse(404, "not found\n");
 }
 
-HttpResponse Running::Answer(const HttpRequest& request) {
-  HttpResponse response = Route(request);
+HttpResponse Running::Answer(const HttpRequest& request, Series series) {
+  HttpResponse response = series == Series::kOwn ? Route(request) : RouteOnUsualPort(request, series);
   response.headers += "X-Content-Type-Options: nosniff\r\n";
   bool known = request.path == options_.metrics_path ||
                std::count(std::begin(kPaths), std::end(kPaths), request.path) > 0;
@@ -332,7 +363,7 @@ HttpResponse Running::Answer(const HttpRequest& request) {
   return response;
 }
 
-void Running::Serve(HttpServer& listening) {
+void Running::Serve(const HttpServers& listening) {
   NotifyServiceManager("READY=1");
   sigset_t signals;
   sigemptyset(&signals);
@@ -362,12 +393,13 @@ void Running::Reloaded(int asked, const std::string& error) {
   });
 }
 
-void Running::Drain(HttpServer& listening) {
+void Running::Drain(const HttpServers& listening) {
   Log(Level::kInfo, "stopping");
   NotifyServiceManager("STOPPING=1");
   draining_ = true;
   Reloaded(std::numeric_limits<int>::max(), "the program is stopping");
-  listening.Drain(Deadline::In(kDrainAtMost));
+  const Deadline requests_end = Deadline::In(kDrainAtMost);
+  for (auto& server : listening) server->Drain(requests_end);
   const Deadline polls_end = Deadline::In(kLeaveAtMost);
   if (!scraper_.Leave(polls_end.AtMost(kLeaveAtOnce))) {
     Log(Level::kInfo, "waiting for the polls that are still running; another signal stops at once");

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/app/app.h"
+#include "common/app/drop_in.h"
 #include "common/app/peers.h"
 #include "common/pages/report_page.h"
 #include "common/guarded.h"
@@ -20,9 +21,13 @@ class Running {
   // How long a shutdown waits for the polls that are still running.
   static constexpr Duration kLeaveAtMost = std::chrono::seconds(20);
 
+  using HttpServers = std::vector<std::unique_ptr<HttpServer>>;
+
   struct Options {
     std::string config_file, state_directory, metrics_path;
     bool lifecycle = false;
+    UsualConfiguration drop_in = {};  // Empty unless the exporter is one.
+    std::string usual_metrics_path = {};
   };
   Running(const Exporter& exporter, Options options);
 
@@ -30,9 +35,9 @@ class Running {
   // then nothing has changed, and it was logged.
   std::string Load();
   // Answers HTTP; called by many threads.
-  HttpResponse Answer(const HttpRequest& request);
-  // Runs until SIGTERM or SIGINT, which the main thread has blocked. `listening` serves Answer.
-  void Serve(HttpServer& listening);
+  HttpResponse Answer(const HttpRequest& request, Series series);
+  // Runs until SIGTERM or SIGINT, which the main thread has blocked. `listening` serve Answer.
+  void Serve(const HttpServers& listening);
 
  private:
   struct Reload {
@@ -47,11 +52,14 @@ class Running {
   void ShowOwnSeries(Samples& out);
   ExporterState OwnState(const std::vector<Report>& reports, const Now& now);
   void Reloaded(int asked, const std::string& error);  // answers the requests up to `asked`
-  void Drain(HttpServer& listening);
+  void Drain(const HttpServers& listening);
   std::string StatePath(const std::string& group) const;
   void Wake() const;
   std::string_view Phase();  // starting, ok, draining
+  std::string OwnSeries(const Deadline& deadline, Format format);
   HttpResponse Metrics(const HttpRequest& request);
+  HttpResponse UsualMetrics(const HttpRequest& request, bool with_own_series);
+  HttpResponse RouteOnUsualPort(const HttpRequest& request, Series series);
   HttpResponse AskReload(const HttpRequest& request);
   HttpResponse Route(const HttpRequest& request);
   HttpResponse StatusPage(const HttpRequest& request);

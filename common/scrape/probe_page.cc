@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "common/metric.h"
+#include "common/text/strings.h"
 
 namespace {
 
@@ -79,6 +80,18 @@ void ProbePage::AddSample(const ProbeMetric& metric, std::string_view suffix, st
 void ProbePage::Finish(const std::string& comment) {
   if (!comment.empty()) comment_line_ = "# " + comment + "\n";
   series_ = std::unordered_set<std::string>();
+}
+
+void ProbePage::AddText(std::string_view text) {
+  std::string* lines = &comment_line_;
+  bool has_head = false;
+  for (const std::string_view line : SplitWords(text, "\n")) {
+    if (line.starts_with("# HELP ")) {
+      lines = &families_[std::string(Split(line, ' ').at(2))].lines;
+      has_head = !lines->empty();
+    }
+    if (!has_head || !line.starts_with('#')) lines->append(line) += '\n';
+  }
 }
 
 void ProbePage::Write(const std::function<void(std::string_view)>& sink) const {

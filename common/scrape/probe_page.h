@@ -64,6 +64,8 @@ class ProbePage {
   void AddTable(const std::shared_ptr<const ProbeTable>& table);
   // Frees what only adding needs. A `comment` becomes the first line, and must have no line feed.
   void Finish(const std::string& comment);
+  // Adds another page in the text format, in which each metric begins with HELP and TYPE. It must repeat no series.
+  void AddText(std::string_view text);
 
   // Returns the page in the text format 0.0.4, sorted by name. OpenMetrics could not express it, because many of the
   // established counters do not end in _total.

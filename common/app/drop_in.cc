@@ -1,0 +1,194 @@
+#include "common/app/drop_in.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+
+#include "common/app/configuration.h"
+#include "common/endpoint/host_port.h"
+#include "common/system/file.h"
+#include "common/text/redact.h"
+#include "common/text/strings.h"
+
+namespace {
+
+bool MatchesSetting(std::string_view pattern, std::string_view name) {
+  if (pattern.ends_with('*')) return name.starts_with(pattern.substr(0, pattern.size() - 1));
+  return !pattern.empty() && pattern == name;
+}
+
+template <class Predicate>
+const UsualSetting* FirstSetting(const UsualExporter& usual, Predicate predicate) {
+  const auto found = std::ranges::find_if(usual.settings, predicate);
+  return found == usual.settings.end() ? nullptr : &*found;
+}
+
+std::string IgnoredText(const UsualExporter& usual, const std::string& name, const UsualSetting& setting) {
+  const std::string text = name + " of " + std::string(usual.name) + " is ignored";
+  return setting.text.empty() ? text : text + ": " + std::string(setting.text);
+}
+
+// One word of a command line, such as --no-collector.locks or -port=9617.
+struct UsualFlag {
+  const UsualSetting* setting = nullptr;  // Null if the word is not a flag of the usual exporter.
+  std::string name = {};                  // With its dashes.
+  std::optional<std::string> value = {};
+};
+
+UsualFlag ReadUsualFlag(const UsualExporter& usual, const std::string& word) {
+  const std::size_t equals = word.find('=');
+  const std::string dashed = word.substr(0, equals);
+  const std::size_t dashes = dashed.find_first_not_of('-');
+  if (dashes != 1 && dashes != 2) return {};
+  const std::string name = dashed.substr(dashes);
+  // --web.listen-address is ours, too.
+  const UsualSetting* setting = FirstSetting(usual, [&](const UsualSetting& s) {
+    return s.use != UsualSetting::kListenAddress && s.use != UsualSetting::kMetricsPath && MatchesSetting(s.flag, name);
+  });
+  if (setting != nullptr && equals != word.npos) return {setting, dashed, word.substr(equals + 1)};
+  if (setting != nullptr) return {setting, dashed, setting->is_switch ? std::optional("true") : std::nullopt};
+  if (!name.starts_with("no-")) return {};
+  const auto is_negated = [&](const UsualSetting& s) { return s.is_switch && MatchesSetting(s.flag, name.substr(3)); };
+  return {FirstSetting(usual, is_negated), dashed, "false"};
+}
+
+std::vector<std::string> SetVariables() {
+  std::vector<std::string> names;
+  for (char** entry = environ; *entry != nullptr; ++entry) names.emplace_back(Split(*entry, '=').front());
+  std::ranges::sort(names);
+  return names;
+}
+
+bool IsOwnVariable(const Exporter& exporter, const std::string& name) {
+  return std::ranges::any_of(exporter.variables, [&](const auto& variable) { return variable.first == name; });
+}
+
+// Returns why a variable of the usual exporter has no effect in a program that is not a drop-in, or "".
+std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, const UsualSetting& setting,
+                          const std::string& config_file) {
+  const UsualExporter& usual = *exporter.replaces;
+  const bool names_server = setting.use == UsualSetting::kServer;
+  const std::string consequence = ", so nothing is served on the port of " + std::string(usual.name);
+  if (!config_file.empty()) {
+    const bool is_used = ReadFileToString(config_file).value_or("").find(name + "}") != std::string::npos;
+    return names_server && IsSet(name) && !is_used ? name + " is ignored beside --config.file" + consequence : "";
+  }
+  if (HasOwnVariables(exporter))
+    return names_server && IsSet(name) ? name + " is ignored beside the exporter's own variables" + consequence : "";
+  if (names_server) return name + " is empty" + consequence;
+  // A name such as PORT or DEBUG may be meant for another program.
+  const bool is_distinctive = name.find('_') != name.npos && IsSet(name) && !IsOwnVariable(exporter, name);
+  const UsualSetting* server = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kServer; });
+  return is_distinctive ? name + " is ignored without " + std::string(server->variable) + consequence : "";
+}
+
+std::vector<HostPort> ValidAddresses(const std::string& list) {
+  std::vector<HostPort> addresses;
+  for (const std::string_view text : Split(list, ','))
+    if (const auto address = ParseHostPort(text); address.ok()) addresses.push_back(*address);
+  return addresses;
+}
+
+// Returns the hosts of a list with another port. So a second port is reachable only from where the first one is.
+std::string WithPort(const std::string& list, const std::string& port) {
+  std::set<std::string> addresses;
+  for (const HostPort& address : ValidAddresses(list)) addresses.insert(Bracketed(address.host) + ":" + port);
+  return addresses.empty() ? ":" + port : Join({addresses.begin(), addresses.end()}, ",");
+}
+
+bool HasPort(const std::string& list, int port) {
+  return std::ranges::any_of(ValidAddresses(list), [&](const HostPort& address) { return address.port == port; });
+}
+
+bool SharesAPort(const std::string& a, const std::string& b) {
+  return std::ranges::any_of(ValidAddresses(a),
+                             [&](const HostPort& at) { return at.port != 0 && HasPort(b, at.port); });
+}
+
+// Where the usual exporter would listen by its variables, but by default only on the hosts of `own`.
+std::string UsualAddresses(const UsualExporter& usual, const std::string& own) {
+  if (std::string address = UsualValue(usual, UsualSetting::kListenAddress); !address.empty()) return address;
+  const std::string host = UsualValue(usual, UsualSetting::kListenHost);
+  std::string port = UsualValue(usual, UsualSetting::kListenPort);
+  if (port.empty()) port = std::to_string(usual.port);
+  return host.empty() ? WithPort(own, port) : Bracketed(host) + ":" + port;
+}
+
+}  // namespace
+
+absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const std::vector<std::string>& arguments) {
+  SplitArguments split;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    UsualFlag flag = exporter.replaces ? ReadUsualFlag(*exporter.replaces, arguments[i]) : UsualFlag();
+    if (flag.setting == nullptr) {
+      split.own.push_back(arguments[i]);
+      continue;
+    }
+    const bool is_ignored = flag.setting->use == UsualSetting::kIgnored;
+    // A pattern such as collector.* covers switches and flags with a value, and no exporter takes operands.
+    const bool has_next = i + 1 < arguments.size() && !arguments[i + 1].starts_with('-');
+    if (has_next && (!flag.value || (is_ignored && arguments[i] == flag.name))) flag.value = arguments[++i];
+    split.usual_flags.push_back(flag.name);
+    if (is_ignored) {
+      split.flag_warnings.push_back(IgnoredText(*exporter.replaces, flag.name, *flag.setting));
+      continue;
+    }
+    const std::string variable(flag.setting->variable);
+    if (!flag.value) return absl::InvalidArgumentError("flag " + flag.name + " needs a value");
+    if ((flag.setting->use == UsualSetting::kSecret && !flag.value->empty()) || HoldsCredentials(*flag.value))
+      return absl::InvalidArgumentError("flag " + flag.name + " has a secret, which every user can read on a command " +
+                                        "line: set the variable " + variable + " instead");
+    setenv(variable.c_str(), flag.value->c_str(), 1);
+  }
+  return split;
+}
+
+bool IsDropIn(const Exporter& exporter, const std::string& config_file) {
+  if (!exporter.replaces || !config_file.empty() || HasOwnVariables(exporter)) return false;
+  return std::ranges::any_of(exporter.replaces->settings, [](const UsualSetting& setting) {
+    return setting.use == UsualSetting::kServer && !Listed(std::string(setting.variable)).empty();
+  });
+}
+
+std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file) {
+  if (!exporter.replaces) return {};
+  const UsualExporter& usual = *exporter.replaces;
+  const bool is_drop_in = IsDropIn(exporter, config_file);
+  std::vector<std::string> sentences;
+  for (const std::string& name : SetVariables()) {
+    const UsualSetting* setting = FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
+    if (!is_drop_in) {
+      if (setting != nullptr) sentences.push_back(WhyNotADropIn(exporter, name, *setting, config_file));
+    } else if (setting != nullptr) {
+      if (setting->use == UsualSetting::kIgnored && IsSet(name))
+        sentences.push_back(IgnoredText(usual, name, *setting));
+    } else if (IsOwnVariable(exporter, name) && IsSet(name) && !name.starts_with("PG")) {  // libpq reads those itself.
+      sentences.push_back(name + " is ignored in a drop-in for " + std::string(usual.name));
+    }
+  }
+  std::erase(sentences, "");
+  return sentences;
+}
+
+std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use) {
+  const auto is_given = [&](const UsualSetting& s) { return s.use == use && IsSet(std::string(s.variable)); };
+  const UsualSetting* setting = FirstSetting(usual, is_given);
+  return setting == nullptr ? "" : std::getenv(std::string(setting->variable).c_str());
+}
+
+std::vector<Listener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given) {
+  const UsualExporter& usual = exporter.replaces.value();
+  const std::string own_port = std::to_string(exporter.port);
+  const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
+  const std::string own = given.value_or(WithPort(by_variable, own_port));
+  const std::string for_usual_series = UsualAddresses(usual, own);
+  // The flag may have been meant for either exporter, so its address gets the series of both.
+  const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });
+  const bool flag_is_ambiguous = shares_the_flag && by_variable.empty() && !HasPort(own, exporter.port);
+  if (!flag_is_ambiguous && !SharesAPort(own, for_usual_series))
+    return {{own, Series::kOwn, given.has_value()}, {for_usual_series, Series::kUsual, false}};
+  if (HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, Series::kBoth}};
+  return {{own, Series::kBoth}, {WithPort(own, own_port), Series::kOwn, false}};
+}
