@@ -33,6 +33,12 @@ absl::StatusOr<HttpReply> HttpClient::Post(const std::string& url, const std::st
 
 absl::StatusOr<HttpReply> HttpClient::Ask(const HttpCall& call, const Deadline& deadline) {
   auto reply = Send(call, deadline);
+  // libcurl replaces a closed connection itself, but not for every way of closing, and version 7.88 only five
+  // times in the life of a handle.
+  if (handle_ != nullptr && handle_->is_stale) {
+    handle_ = nullptr;
+    reply = Send(call, deadline);
+  }
   // libcurl tries all addresses of a direct connection, but a tunnel leads only to the first one.
   const bool has_next_address = options_.proxy && call.addresses.size() > 1;
   if (!has_next_address || trace_.fault != HttpFault::kUnreachable) return reply;
@@ -60,6 +66,7 @@ absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Deadline&
     return handle.status();
   }
   handle_ = *std::move(handle);
+  handle_->is_stale = false;
   connected_ = handle_->transfer != nullptr;
   if (auto s = Unanswered(deadline); !s.ok()) return s;
 
@@ -92,6 +99,7 @@ absl::StatusOr<HttpReply> HttpClient::Finish(const Deadline& deadline) {
   else reply = status;
   const bool sent = trace_.ended >= HttpPhase::kWait;
   if (!ended && sent && options_.wait_out > Duration::zero()) return reply;
+  handle_->is_stale = ended && handle_->MetStaleConnection(*ended);
   handle_->End();
   // libcurl keeps the HTTP/2 connection of an abandoned request, although that connection may be dead.
   if (!ended && options_.http2) handle_->addresses.clear();

@@ -75,6 +75,7 @@ struct HttpOptions {
 };
 
 // GET, HEAD, POST, DELETE by one client for one server; keeps its connection where the server allows it.
+// If the server has closed that connection meanwhile, the request is sent again over a new one.
 // Not for two threads at once. Only http and https, TLS 1.2 and later, paths as they are written, no redirects, no
 // proxy from the environment, names by Resolve(). One certificate store is shared by all clients
 // that trust the system's CAs (a store each costs 1 MB and 50 ms). The process ignores SIGPIPE from

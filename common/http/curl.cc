@@ -315,6 +315,7 @@ absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
   transfer->max_bytes = call.max_bytes > 0 ? call.max_bytes : options.max_bytes;
   transfer->url = call.url;
   transfer->shown = shown;
+  transfer->on_kept_connection = !sockets.empty();
   transfer->truncates = call.truncates;
   transfer->handshake_only = call.handshake_only;
   curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, call.handshake_only ? 1L : 0L);
@@ -385,6 +386,12 @@ bool HttpHandle::Connected() const {
   return std::any_of(sockets.begin(), sockets.end(), [&](int fd) {
     return getpeername(fd, reinterpret_cast<sockaddr*>(&peer), &(size = sizeof peer)) == 0;
   });
+}
+
+bool HttpHandle::MetStaleConnection(CURLcode code) const {
+  constexpr int kRequestTimeout = 408;  // Some servers send it before they close an idle connection.
+  const bool got_no_response = code != CURLE_OK && transfer->header_bytes == 0;
+  return transfer->on_kept_connection && (got_no_response || reply_code() == kRequestTimeout);
 }
 
 int HttpHandle::reply_code() const {

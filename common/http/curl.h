@@ -44,6 +44,7 @@ struct HttpTransfer {
   bool too_long = false;
   bool truncates = false, truncated = false;  // see HttpCall and HttpReply
   bool connected = false;  // known once it is over
+  bool on_kept_connection = false;  // libcurl has opened no other for it.
   int socket_error = 0;
   HttpTrace trace{.ended = HttpPhase::kConnect};  // the addresses are known
   Instant phase_began = begin;
@@ -73,6 +74,7 @@ struct HttpHandle {
   std::string tls_server;                  // under which its certificate is noted; empty: it is not
   bool certificate_noted = false;          // that of `handshake`
   Instant made = Clock::now();
+  bool is_stale = false;                   // see MetStaleConnection()
   std::unique_ptr<HttpTransfer> transfer;  // under way, or not answered yet
 
   ~HttpHandle();
@@ -95,6 +97,8 @@ struct HttpHandle {
   HttpTrace Trace(CURLcode code);
   HttpResponseInfo ResponseInfo() const;
   bool Connected() const;  // whether the transfer had a connection to the server, or to the proxy
+  // Whether the transfer ended with `code` only because the server had given up the kept connection.
+  bool MetStaleConnection(CURLcode code) const;
   bool AwaitsTunnel() const;  // whether a proxy is used and has not opened the tunnel
   int reply_code() const;
   int proxy_code() const;  // the proxy's response to CONNECT; 0 if there is none

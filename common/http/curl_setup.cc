@@ -45,6 +45,7 @@ curl_socket_t OnSocket(void* user, curlsocktype, curl_sockaddr* address) {
   auto& handle = *static_cast<HttpHandle*>(user);
   // libcurl connects again when a kept connection turns out to be closed.
   if (handle.transfer) handle.transfer->trace.Enter(HttpPhase::kConnect, handle.transfer->phase_began);
+  if (handle.transfer) handle.transfer->on_kept_connection = false;
   int fd = socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   if (fd < 0 && handle.transfer) handle.transfer->socket_error = errno;
   if (fd < 0) return CURL_SOCKET_BAD;

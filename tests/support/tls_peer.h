@@ -65,8 +65,8 @@ class Certificate {
 // The server's end of a TLS connection; its handshake may fail.
 class TlsSession {
  public:
-  // `client_ca`: a certificate that clients must show.
-  TlsSession(const Socket& s, const Certificate& own, const Certificate* client_ca = nullptr)
+  // `client_ca`: a certificate that clients must show. `http2`: selects that protocol in the handshake.
+  TlsSession(const Socket& s, const Certificate& own, const Certificate* client_ca = nullptr, bool http2 = false)
       : context_(SSL_CTX_new(TLS_server_method())), ssl_(nullptr) {
     SSL_CTX_use_certificate_file(context_, own.cert_file(), SSL_FILETYPE_PEM);
     SSL_CTX_use_PrivateKey_file(context_, own.key_file(), SSL_FILETYPE_PEM);
@@ -77,6 +77,7 @@ class TlsSession {
       SSL_CTX_load_verify_file(context_, client_ca->cert_file());
       SSL_CTX_set_verify(context_, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
     }
+    if (http2) SSL_CTX_set_alpn_select_cb(context_, SelectHttp2, nullptr);
     signal(SIGPIPE, SIG_IGN);  // OpenSSL may write after the client has closed the connection.
     ssl_ = SSL_new(context_);
     SSL_set_fd(ssl_, s.fd());
@@ -100,8 +101,15 @@ class TlsSession {
     return std::string(buffer, static_cast<std::size_t>(std::max(n, 0)));
   }
   void Write(std::string_view reply) { SSL_write(ssl_, reply.data(), static_cast<int>(reply.size())); }
+  void SendCloseNotify() { SSL_shutdown(ssl_); }
 
  private:
+  static int SelectHttp2(SSL*, const unsigned char** out, unsigned char* size, const unsigned char*, unsigned, void*) {
+    *out = reinterpret_cast<const unsigned char*>("h2");
+    *size = 2;
+    return SSL_TLSEXT_ERR_OK;
+  }
+
   SSL_CTX* context_;
   SSL* ssl_;
   bool ok_ = false;
