@@ -349,8 +349,8 @@ groups:
             .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
             .Value | humanizeDuration }} old){{ end }}{{ end }}
           description: >-
-            All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-            failover_time). Fix the cause that the summary names. Without one, read the members' logs.
+            All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names.
+            Without one, read PostgreSQL's log.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoLeader.md{{ end }}
           dashboard_url: >-
@@ -627,8 +627,8 @@ groups:
           summary: "{{ $labels.scope }}: the write port has led to a read-only member for {{ $value | humanizeDuration }}"
           description: >-
             A member accepts writes, but new sessions through the write port reach one that does not: clients get "read-only
-            transaction". A few seconds of this are normal after a change of leader; this has lasted longer. Compare
-            HAProxy's view with `patronictl list`.
+            transaction". A few seconds of this are normal after a change of leader; this has lasted longer. Compare the
+            server to which that port leads with the leader on the status page.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresWriteRouteReadOnly.md{{ end }}
           dashboard_url: >-
@@ -1105,7 +1105,7 @@ groups:
             .Value | humanizeDuration }} old){{ end }}{{ end }}
           description: >-
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-            identity. A failover does not help. The exporter's status page shows the details and what to do.
+            identity. The exporter's status page shows the details and what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClientsBlocked.md{{ end }}
           dashboard_url: >-
@@ -1240,6 +1240,7 @@ groups:
           <= on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
 
+      # PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself.
       - alert: PostgresReplicationLag
         expr: >-
           (
@@ -1248,6 +1249,13 @@ groups:
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
           unless on (namespace, env, environment, team, pg_cluster, member) postgres:lagging_on_purpose
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause="data_old",cause_alert="PostgresNoFailoverCandidate",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
           unless postgres:delayed_on_purpose
@@ -1446,8 +1454,8 @@ groups:
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The others are
-            down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.
+            The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down,
+            disconnected, too far behind, or not eligible. The status page shows the reason.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoFailoverCandidate.md{{ end }}
           dashboard_url: >-
@@ -1567,8 +1575,8 @@ groups:
             $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
             $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            Fewer members than expected respond, follow the leader and share its history. The site can still lose one more.
-            Find out which member is missing, and why it does not follow.
+            Fewer members than expected respond, follow the leader and share its history. Find out which member is missing,
+            and why it does not follow.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresStandbyMissing.md{{ end }}
           dashboard_url: >-
@@ -1632,8 +1640,9 @@ groups:
             the leader's site were lost now, all writes since then would be lost with it. {{ if printf
             "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.pg_cluster $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query
-            }}This site had the leader before. Keep its Patroni stopped until it has been made a standby, or there will be
-            two leaders.{{ else }}Check the link between the sites, then the members on this site.{{ end }}
+            }}This site had the leader before. Keep its PostgreSQL and any failover manager stopped until it has been made a
+            standby, or there will be two leaders.{{ else }}Check the link between the sites, then the members on this
+            site.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteWithoutStandby.md{{ end }}
           dashboard_url: >-
@@ -1754,7 +1763,8 @@ groups:
             {{ $labels.pg_cluster }}/{{ $labels.member }}: has {{ $value | humanize1024 }}B of WAL that the leader never had
           description: >-
             Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL, which may be
-            the only copy of acknowledged commits. Pause Patroni and copy the rows before the member is rewound.
+            the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member is
+            rewound.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresMemberDiverged.md{{ end }}
           dashboard_url: >-
@@ -1791,8 +1801,8 @@ groups:
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
-            Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients
-            after a failover to it. Read the error in its log.
+            Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so
+            would all clients after a failover to it. Read the error in its log.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
           dashboard_url: >-
@@ -1800,6 +1810,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that monitors only standbys is not meant to know their lag.
       - alert: PostgresLagUnknown
         expr: >-
           (
@@ -1824,6 +1835,10 @@ groups:
             ) == 1
           )
           unless postgres:replication_lag_seconds:fresh
+          unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_member_up
+            and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
+          )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
@@ -1890,8 +1905,8 @@ groups:
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
             .Labels.is }}{{ end }}
           description: >-
-            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
-            open a new session yourself.
+            The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
+            notice this. Try to open a new session yourself.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
           dashboard_url: >-
@@ -2045,8 +2060,8 @@ groups:
             {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role that {{
             $labels.member }} reports over SQL
           description: >-
-            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its checks query
-            Patroni, and Patroni or the check has disagreed with SQL for more than a minute.
+            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check
+            has disagreed with SQL for more than a minute.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHaproxyMismatch.md{{ end }}
           dashboard_url: >-
@@ -2886,9 +2901,9 @@ groups:
             {{ $labels.pg_cluster }}: an older timeline became the leader again at {{ (printf "vector(time() - %f)" $value |
             query | first | value | toTime).Format "15:04" }} UTC
           description: >-
-            A frozen leader came back and took its lock from the member that had been promoted meanwhile. Everything written
-            in between was discarded, and Patroni's history does not show it. The member that led in between may still hold
-            it. Pause Patroni, and copy that member's data.
+            An older history continues, as when a frozen leader comes back after it was replaced. Everything written in
+            between was discarded. The member that led in between may still hold it. Copy that member's data before it is
+            rewound, as the runbook describes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTimelineWentBack.md{{ end }}
           dashboard_url: >-
@@ -3418,9 +3433,9 @@ groups:
             {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be checked by{{
             else }}does not respond to{{ end }} any exporter
           description: >-
-            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its data are
-            missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A Patroni that
-            is down also cannot fail over.{{ end }}
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
+            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's
+            failover candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTargetSilent.md{{ end }}
           dashboard_url: >-
@@ -3591,12 +3606,20 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Without Patroni, a role that lacks pg_monitor is only a note.
       - alert: PostgresDetailsHidden
         expr: >-
           (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
               postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
             ) == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause="details_hidden",cause_level="note",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_connections
         for: 5m

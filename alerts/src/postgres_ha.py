@@ -170,8 +170,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}" + CAUSES
         + BLOCKER.replace("$labels.pg_cluster", "$labels.scope"),
         description="""
-            All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or
-            failover_time). Fix the cause that the summary names. Without one, read the members' logs.""",
+            All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names. Without
+            one, read PostgreSQL's log.""",
         dashboard=FAILOVER, of="scope"),
 
     record(
@@ -344,7 +344,7 @@ RULES: list[Rule] = [
         description="""
             A member accepts writes, but new sessions through the write port reach one that does not: clients get
             "read-only transaction". A few seconds of this are normal after a change of leader; this has lasted
-            longer. Compare HAProxy's view with `patronictl list`.""",
+            longer. Compare the server to which that port leads with the leader on the status page.""",
         dashboard=FAILOVER, of="scope"),
 
     *failing_again(FILE),
@@ -360,7 +360,7 @@ RULES: list[Rule] = [
         + cluster_causes("PostgresClientsBlocked", others="lock_queue|pool_exhausted") + BLOCKER,
         description="""
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-            identity. A failover does not help. The exporter's status page shows the details and what to do.""",
+            identity. The exporter's status page shows the details and what to do.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     alert(
@@ -434,6 +434,8 @@ RULES: list[Rule] = [
             )
             <= on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)"""),
+    define("postgres:lagging_last_standby", members_with('cause="data_old",cause_alert="PostgresNoFailoverCandidate"'),
+           why="PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself."),
     alert(
         "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
         expr="""
@@ -441,6 +443,7 @@ RULES: list[Rule] = [
             > on (pg_cluster) group_left ()
             max by (pg_cluster) (postgres_ha_replication_lag_objective_seconds)
             unless on (pg_cluster, member) postgres:lagging_on_purpose
+            unless on (pg_cluster, member) postgres:lagging_last_standby
             unless on (pg_cluster, target_site, member) postgres_ha_member_diverged == 1
             unless on (pg_cluster, target_site, member) postgres:unused_broken_standby
             unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose
@@ -524,8 +527,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
         + cluster_causes("PostgresNoFailoverCandidate", "who!=''"),
         description="""
-            The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The
-            others are down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.""",
+            The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down, disconnected,
+            too far behind, or not eligible. The status page shows the reason.""",
         dashboard=FAILOVER, of="pg_cluster"),
 
     *weakened("Postgres", "postgres", "postgres", "pg_cluster"),
@@ -545,8 +548,8 @@ RULES: list[Rule] = [
             missing""" + ON_SITE
         + cluster_causes("PostgresStandbyMissing", "who!~'|site .+'", others="diverged|data_old"),
         description="""
-            Fewer members than expected respond, follow the leader and share its history. The site can still lose one
-            more. Find out which member is missing, and why it does not follow.""",
+            Fewer members than expected respond, follow the leader and share its history. Find out which member is missing, and
+            why it does not follow.""",
         dashboard=HEALTH, of="pg_cluster", covered_by=CUT_OFF),
 
     alert(
@@ -563,8 +566,9 @@ RULES: list[Rule] = [
             The leader on the other site is up, but no member on this site responds, follows it and shares its history.
             If the leader's site were lost now, all writes since then would be lost with it. {{ if printf
             "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q}" $labels.pg_cluster $labels.target_site
-            | query }}This site had the leader before. Keep its Patroni stopped until it has been made a standby, or there will be
-            two leaders.{{ else }}Check the link between the sites, then the members on this site.{{ end }}""",
+            | query }}This site had the leader before. Keep its PostgreSQL and any failover manager stopped until it has been made
+            a standby, or there will be two leaders.{{ else }}Check the link between the sites, then the members on this site.{{
+            end }}""",
         dashboard=HEALTH, of="pg_cluster",
         covered_by={"SiteLost": ON_ITS_SITE} | CUT_OFF),
 
@@ -623,7 +627,7 @@ RULES: list[Rule] = [
             never had""",
         description="""
             Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL,
-            which may be the only copy of acknowledged commits. Pause Patroni and copy the rows before the member
+            which may be the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member
             is rewound.""",
         dashboard=FAILOVER, of="pg_cluster"),
 
@@ -635,8 +639,8 @@ RULES: list[Rule] = [
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
         + member_causes("PostgresSessionsRefused"),
         description="""
-            Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all
-            clients after a failover to it. Read the error in its log.""",
+            Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so would
+            all clients after a failover to it. Read the error in its log.""",
         dashboard=HEALTH, of="pg_cluster"),
     alert(
         "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
@@ -650,8 +654,8 @@ RULES: list[Rule] = [
             humanizeDuration }}), existing ones are unaffected"""
         + member_causes("PostgresHungPostmaster", others="new_sessions"),
         description="""
-            The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this.
-            Try to open a new session yourself.""",
+            The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
+            notice this. Try to open a new session yourself.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     record(
@@ -720,8 +724,8 @@ RULES: list[Rule] = [
             {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role
             that {{ $labels.member }} reports over SQL""",
         description="""
-            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its checks
-            query Patroni, and Patroni or the check has disagreed with SQL for more than a minute.""",
+            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check has
+            disagreed with SQL for more than a minute.""",
         dashboard=HEALTH, of="pg_cluster"),
 
     define(
@@ -1008,9 +1012,9 @@ RULES: list[Rule] = [
             {{ $labels.target }}: {{ $labels.collector }} {{ if match "pgbouncer" $labels.collector }}cannot be
             checked by{{ else }}does not respond to{{ end }} any exporter""",
         description="""
-            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else }}Its
-            data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of failovers. A
-            Patroni that is down also cannot fail over.{{ end }}""",
+            {{ if match "pgbouncer" $labels.collector }}The exporter's status page shows the error.{{ else if eq
+            $labels.collector "haproxy" }}The state of its servers is unknown.{{ else }}Its data are missing: Patroni's failover
+            candidates and pause, or the phases of failovers. A Patroni that is down also cannot fail over.{{ end }}""",
         dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
     *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby",
@@ -1037,8 +1041,10 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresDetailsHidden", P2, for_="5m", site=TARGET_SITE,
-        expr="""
+        why="Without Patroni, a role that lacks pg_monitor is only a note.",
+        expr=f"""
             postgres:member_up:fresh == 1
+            unless on (pg_cluster, member) {members_with('cause="details_hidden",cause_level="note"')}
             unless on (pg_cluster, target_site, member) postgres_ha_connections""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
         + member_causes("PostgresDetailsHidden"),
@@ -1049,11 +1055,14 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresLagUnknown", P2, for_="5m", site=TARGET_SITE,
+        why="An exporter that monitors only standbys is not meant to know their lag.",
         expr="""
             max by (pg_cluster, target_site, member) (postgres_ha_member_state{state="standby"}) == 1
             and on (pg_cluster, target_site, member) postgres:member_up:fresh == 1
             and on (pg_cluster) postgres:leader_up:fresh == 1
-            unless on (pg_cluster, target_site, member) postgres:replication_lag_seconds:fresh""",
+            unless on (pg_cluster, target_site, member) postgres:replication_lag_seconds:fresh
+            unless on (pg_cluster, target_site, member) (
+              postgres_ha_member_up and on (job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1)""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown",
         description="""
             No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
@@ -1219,9 +1228,9 @@ RULES: list[Rule] = [
             < scalar(postgres:event_window_seconds)""",
         summary="{{ $labels.pg_cluster }}: an older timeline became the leader again " + AT,
         description="""
-            A frozen leader came back and took its lock from the member that had been promoted meanwhile.
-            Everything written in between was discarded, and Patroni's history does not show it. The member that
-            led in between may still hold it. Pause Patroni, and copy that member's data.""",
+            An older history continues, as when a frozen leader comes back after it was replaced. Everything written in between
+            was discarded. The member that led in between may still hold it. Copy that member's data before it is rewound, as the
+            runbook describes.""",
         dashboard=FAILOVER, of="pg_cluster"),
 ]
 RULES = with_failed_machine(RULES, "postgres", "5m", {

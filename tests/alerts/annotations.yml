@@ -249,7 +249,7 @@ PostgresClientsBlocked:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
     The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-    identity. A failover does not help. The exporter's status page shows the details and what to do.
+    identity. The exporter's status page shows the details and what to do.
 PostgresClockOffset:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
@@ -303,12 +303,13 @@ PostgresFailoverPaused:
 PostgresHaproxyMismatch:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its checks query
-    Patroni, and Patroni or the check has disagreed with SQL for more than a minute.
+    HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check has
+    disagreed with SQL for more than a minute.
 PostgresHungPostmaster:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    The server responds to existing sessions but accepts no new ones. Patroni and HAProxy do not notice this. Try to
+    The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
+    notice this. Try to
     open a new session yourself.
 PostgresLagUnknown:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
@@ -323,7 +324,7 @@ PostgresMemberDiverged:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
     Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL, which may be
-    the only copy of acknowledged commits. Pause Patroni and copy the rows before the member is rewound.
+    the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member is rewound.
 PostgresNeedsAttention:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
@@ -336,13 +337,13 @@ PostgresNoExporter:
 PostgresNoFailoverCandidate:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
-    The cluster is up, but if the leader failed now, Patroni could not promote any member of its site. The others are
-    down, too far behind, not synchronous, or tagged nofailover. The status page shows the reason for each.
+    The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down,
+    disconnected, too far behind, or not eligible. The status page shows the reason.
 PostgresNoLeader:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
-    All writes fail, and the time for an automatic failover has passed (Patroni's ttl plus loop_wait, or failover_time).
-    Fix the cause that the summary names. Without one, read the members' logs.
+    All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names.
+    Without one, read PostgreSQL's log.
 PostgresNobodyLooking:
   dashboard: sentinel-ha-overview?var-scope={scope}
   description: >-
@@ -401,7 +402,8 @@ PostgresSequenceRunningOut:
 PostgresSessionsRefused:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    Its open sessions work, so Patroni and HAProxy do not notice this. New readers fail, and so would all clients after
+    Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so
+    would all clients after
     a failover to it. Read the error in its log.
 PostgresSiteNotMonitored:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
@@ -433,7 +435,7 @@ PostgresSplitBrainOver:
 PostgresStandbyMissing:
   dashboard: sentinel-component-health?var-scope={pg_cluster}
   description: >-
-    Fewer members than expected respond, follow the leader and share its history. The site can still lose one more. Find
+    Fewer members than expected respond, follow the leader and share its history. Find
     out which member is missing, and why it does not follow.
 PostgresTargetSilent:
   dashboard: sentinel-component-health
@@ -441,9 +443,9 @@ PostgresTargetSilent:
 PostgresTimelineWentBack:
   dashboard: sentinel-failover?var-scope={pg_cluster}
   description: >-
-    A frozen leader came back and took its lock from the member that had been promoted meanwhile. Everything written in
-    between was discarded, and Patroni's history does not show it. The member that led in between may still hold it.
-    Pause Patroni, and copy that member's data.
+    An older history continues, as when a frozen leader comes back after it was replaced. Everything written in between
+    was discarded. The member that led in between may still hold it. Copy that member's data before it is rewound, as
+    the runbook describes.
 PostgresWeakened:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
@@ -463,8 +465,8 @@ PostgresWriteRouteReadOnly:
   dashboard: sentinel-failover?var-scope={scope}
   description: >-
     A member accepts writes, but new sessions through the write port reach one that does not: clients get "read-only
-    transaction". A few seconds of this are normal after a change of leader; this has lasted longer. Compare HAProxy's
-    view with `patronictl list`.
+    transaction". A few seconds of this are normal after a change of leader; this has lasted longer. Compare the server
+    to which that port leads with the leader on the status page.
 
 # ---- alerts/redis-sentinel.yml
 RedisAofWriteFailing:

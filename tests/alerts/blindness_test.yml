@@ -171,8 +171,7 @@ tests:
             exp_annotations:
               summary: "a: haproxy does not respond to any exporter"
               description: >-
-                Its data are missing: Patroni's failover candidates and pause, HAProxy's servers, or the phases of
-                failovers. A Patroni that is down also cannot fail over.
+                The state of its servers is unknown.
       - {eval_time: 8m, alertname: PostgresTargetSilent}
 
   - name: "PostgresReloadFailed: one of two observers, after a minute; of another exporter, and missing,

@@ -479,8 +479,9 @@ tests:
               summary: "b: no member on site far follows the leader, 2 expected"
               description: >-
                 The leader on the other site is up, but no member on this site responds, follows it and shares its history. If the
-                leader's site were lost now, all writes since then would be lost with it. This site had the leader before. Keep its
-                Patroni stopped until it has been made a standby, or there will be two leaders.
+                leader's site were lost now, all writes since then would be lost with it. This site had the leader
+                before. Keep its PostgreSQL and any failover manager stopped until it has been made a standby, or there
+                will be two leaders.
       - eval_time: 5m
         alertname: PostgresStandbyMissing
         exp_alerts:

@@ -1,0 +1,46 @@
+# A single server or a pair without Patroni.
+rule_files: [../../alerts/postgres-ha.yml, addresses.rules]
+evaluation_interval: 15s
+tests:
+  - name: "PostgresReplicationLag: b fires; a is the last standby and is disconnected, which is another alert"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="p"}', values: 10x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="a"}', values: 1x20}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="p",target_site="s",member="a"}', values: 60x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="t",member="b"}', values: 1x20}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="p",target_site="t",member="b"}', values: 60x20}
+      - series: 'ha_cause_level_info{service="postgres",scope="p",who="a",cause="data_old",cause_level="danger",
+          cause_alert="PostgresNoFailoverCandidate"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (member) (ALERTS{alertname="PostgresReplicationLag"})'
+        exp_samples: [{labels: '{member="b"}', value: 1}]
+
+  - name: "PostgresDetailsHidden: a missing pg_monitor is quiet where it is a note (a), and not where it is a defect (b)"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="details_hidden",cause_level="note"}', values: 1x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x20}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",who="m",cause="details_hidden",cause_level="defect"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresDetailsHidden"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresLagUnknown: quiet for a standby that has an exporter of its own (a), and not for another (b)"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="p",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_leader_elsewhere{pg_cluster="p",instance="x"}', values: 0x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="b",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="p",target_site="s",member="b",state="standby",instance="x"}', values: 1x20}
+      - {series: 'postgres_ha_leader_elsewhere{pg_cluster="p",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="a",instance="y"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="p",target_site="s",member="a",state="standby",instance="y"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (member) (ALERTS{alertname="PostgresLagUnknown"})'
+        exp_samples: [{labels: '{member="b"}', value: 1}]
