@@ -130,7 +130,9 @@ set_source_files_properties(
   common/forecast/difference_metrics.cc
   common/forecast/forecast_metrics.cc
   common/forecast/without.cc
+  common/http/handler_threads.cc
   common/http/headers.cc
+  common/http/messages.cc
   common/http/server.cc
   common/metric_page.cc
   common/verdict/cause.cc
@@ -157,22 +159,12 @@ configure_file(common/pages/runbooks.cc.in ${PROJECT_BINARY_DIR}/runbooks.cc @ON
 add_library(common STATIC ${common_sources} ${PROJECT_BINARY_DIR}/runbooks.cc)
 set_target_properties(common PROPERTIES UNITY_BUILD_MODE GROUP)
 precompiled(common product_headers)
-target_include_directories(common SYSTEM PRIVATE ${RAPIDJSON_HEADERS})
+target_include_directories(common SYSTEM PRIVATE ${RAPIDJSON_HEADERS} ${BOOST_HEADERS})
 set_source_files_properties(common/app/self.cc exporters/sentinelctl/main.cc PROPERTIES COMPILE_DEFINITIONS
   "VERSION=\"${PROJECT_VERSION}\";REVISION=\"${REVISION}\"")
 target_link_libraries(common PUBLIC flags absl::status absl::statusor absl::str_format absl::strings
   PRIVATE Threads::Threads CURL::libcurl OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB yaml-cpp
-  civetweb::civetweb prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT} ${CMAKE_DL_LIBS})
-# Some builds of civetweb look up OpenSSL by name at run time, and need help: see common/http/server.cc.
-get_target_property(civetweb_library civetweb::civetweb LOCATION)
-file(STRINGS ${civetweb_library} civetweb_lookups REGEX "^(libssl[.]so|SSL_get_peer_certificate)$")
-if("libssl.so" IN_LIST civetweb_lookups)
-  set_property(SOURCE common/http/server.cc APPEND PROPERTY COMPILE_DEFINITIONS CIVETWEB_LOADS_OPENSSL)
-  if("SSL_get_peer_certificate" IN_LIST civetweb_lookups)
-    set_property(SOURCE common/http/server.cc APPEND PROPERTY COMPILE_DEFINITIONS CIVETWEB_EXPECTS_OPENSSL_1)
-    target_link_options(common PUBLIC -Wl,--export-dynamic-symbol=SSL_get_peer_certificate)
-  endif()
-endif()
+  prometheus-cpp::core ${CMARK_EXTENSIONS} ${CMARK} ${CRYPT})
 
 # exporter(NAME LIBRARY...): all of exporters/NAME as the library NAME, with main.cc as NAME-exporter.
 function(exporter name)

@@ -1,309 +1,390 @@
 #include "common/http/server.h"
 
-#include <dlfcn.h>
-#include <netinet/in.h>
+#include <fcntl.h>
 #include <netinet/tcp.h>
-#include <stdlib.h>
-#include <sys/socket.h>
-#include <time.h>
+#include <sys/resource.h>
 
-#include <filesystem>
+#include <algorithm>
+#include <array>
 #include <future>
+#include <list>
+#include <optional>
+#include <semaphore>
 #include <set>
-#include <sstream>
+#include <utility>
 
-#include "absl/strings/str_format.h"
-#include "civetweb.h"
-#include "common/system/internal_error.h"
-#include "openssl/ssl.h"
-
-#include "common/guarded.h"
-#include "common/gzip.h"
-#include "common/log.h"
+#ifdef __SANITIZE_THREAD__
+#define BOOST_ASIO_DISABLE_FENCED_BLOCK  // ThreadSanitizer does not support fences, and the event loop's lock suffices.
+#endif
+#include "boost/asio/executor_work_guard.hpp"
+#include "boost/asio/io_context.hpp"
+#include "boost/asio/ip/tcp.hpp"
+#include "boost/asio/ip/v6_only.hpp"
+#include "boost/asio/post.hpp"
+#include "boost/asio/ssl/stream.hpp"
+#include "boost/asio/steady_timer.hpp"
 #include "common/endpoint/host_port.h"
+#include "common/guarded.h"
+#include "common/http/handler_threads.h"
+#include "common/http/messages.h"
 #include "common/net/net.h"
+#include "common/system/internal_error.h"
+#include "common/system/threads.h"
+#include "common/text/strings.h"
 
 using namespace std::chrono_literals;
 
-// CMakeLists.txt finds out whether the installed civetweb needs these two workarounds, as Debian's does.
-#ifdef CIVETWEB_LOADS_OPENSSL
-// It loads OpenSSL at run time, by names that only development packages have. The program is linked with both
-// libraries, so it stands in for them.
-extern "C" void* dlopen(const char* file, int flags) noexcept {
-  using Open = void* (*)(const char*, int);
-  static const Open next = reinterpret_cast<Open>(dlsym(RTLD_NEXT, "dlopen"));
-  const std::string_view name = file != nullptr ? file : "";
-  return next(name == "libssl.so" || name == "libcrypto.so" ? nullptr : file, flags);
-}
-#endif
-#ifdef CIVETWEB_EXPECTS_OPENSSL_1
-// It calls this function without checking that it was found. OpenSSL 3 has renamed it.
-#undef SSL_get_peer_certificate
-extern "C" X509* SSL_get_peer_certificate(const SSL* ssl) { return SSL_get1_peer_certificate(ssl); }
-#endif
-
 namespace {
 
-constexpr long long kMaxBodyBytes = 64 << 10;  // of a request: read and ignored
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using ErrorCode = boost::system::error_code;
+
+// For a handshake, a whole request, or any progress of a response.
+constexpr Duration kClientTimeout = 5s;
+constexpr Duration kKeepAliveTimeout = 30s;
+constexpr Duration kAcceptAgainAfter = 100ms;
+// For this long, the kernel holds a connection that sends nothing.
+constexpr int kDeferAcceptSeconds = 600;
+constexpr int kBacklog = 4096;
 constexpr std::size_t kMinGzipBytes = 1024;
-constexpr int kMaxAddresses = 16;
-constexpr int kDeferSeconds = 600;  // after that a silent connection gets its thread after all
+// A longer page is rendered while it is sent, which occupies a thread. Only half of the threads may do that.
+constexpr std::size_t kMaxBufferedBytes = 1 << 20;
+std::counting_semaphore<> streaming_slots(kMaxHandlerThreads / 2);
 
-// An idle keep-alive connection occupies one of civetweb's 104 threads. So only a limited number may stay open, and
-// the others are closed after their response.
-class KeepAliveSlots {
- public:
-  // Whether the connection has a slot, from now until Release().
-  bool Acquire(const mg_connection* connection) {
-    return holders_.With([&](auto& holders) {
-      if (holders.size() < kSlots) holders.insert(connection);
-      return holders.contains(connection);
-    });
-  }
-  void Release(const mg_connection* connection) {
-    holders_.With([&](auto& holders) { holders.erase(connection); });
-  }
+// Clients must leave enough descriptors for the polls.
+std::size_t MaxConnections() {
+  constexpr rlim_t kMost = 512;
+  rlimit limit{};
+  return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? std::min(kMost, limit.rlim_cur / 4) : kMost;
+}
 
- private:
-  static constexpr std::size_t kSlots = 64;
-  Guarded<std::set<const mg_connection*>> holders_;
+// Compresses the body if the client accepts that, and renders it unless it is long. Returns its length.
+std::size_t PrepareBody(HttpResponse& response, const HttpRequest& request) {
+  if (AcceptsGzip(request.accept_encoding) && (response.pieces || response.body.size() >= kMinGzipBytes)) {
+    if (std::string small = response.pieces ? GzipPieces(response.pieces) : Gzip(response.body); !small.empty()) {
+      response.body = std::move(small);
+      response.pieces = nullptr;
+      response.headers += "Content-Encoding: gzip\r\n";
+    }
+  }
+  if (!response.pieces) return response.body.size();
+  std::size_t bytes = 0;
+  response.pieces([&](std::string_view piece) {
+    bytes += piece.size();
+    if (bytes <= kMaxBufferedBytes) response.body += piece;
+  });
+  if (bytes <= kMaxBufferedBytes)
+    response.pieces = nullptr;
+  else
+    response.body.clear();
+  return bytes;
+}
+
+class Connection;
+
+// What the connections of a server share. Only the event loop's thread uses `connections`.
+struct Loop {
+  HttpServer::Handler handler;
+  std::shared_ptr<ServerTls> tls;
+  std::optional<asio::ssl::context> tls_context;
+  const std::size_t max_connections = MaxConnections();
+  std::set<Connection*> connections;
+  Guarded<int> requests_in_flight{0};
+  asio::io_context events{1};
 };
 
-// What civetweb complains about while this thread starts it: the only way to learn why it cannot.
-thread_local std::string* start_error = nullptr;
-
-int LogMessage(const mg_connection*, const char* message) {
-  if (start_error != nullptr) {
-    *start_error += (start_error->empty() ? "" : "; ") + std::string(message);
+// A connection lives as long as an operation or a handler refers to it. All methods but the two that say otherwise run
+// in the thread of the event loop.
+class Connection : public std::enable_shared_from_this<Connection> {
+ public:
+  Connection(Loop& loop, tcp::socket socket) : loop_(loop), socket_(std::move(socket)), timer_(loop.events) {
+    loop_.connections.insert(this);
   }
-  Log(Level::kDebug, "civetweb", {{"message", message}});
-  return 1;
-}
+  ~Connection() { loop_.connections.erase(this); }
 
-std::string Header(const mg_connection* connection, const char* name) {
-  const char* value = mg_get_header(connection, name);
-  return value != nullptr ? value : "";
-}
-
-// Reads and ignores the body, so that closing the connection does not cut off our answer. False if
-// it is too long, or too slow.
-bool DiscardBody(mg_connection* connection, long long content_length) {
-  Deadline deadline = Deadline::In(5s);
-  char buffer[4096];
-  long long total = 0;
-  while (total < kMaxBodyBytes && total != content_length && !deadline.Over()) {
-    int n = mg_read(connection, buffer, sizeof buffer);
-    if (n <= 0) return n == 0;
-    total += n;
+  void Start() {
+    CloseAfter(kClientTimeout);
+    if (!loop_.tls_context) return Receive();
+    tls_.emplace(socket_, *loop_.tls_context);
+    tls_->async_handshake(asio::ssl::stream_base::server, [self = shared_from_this()](ErrorCode error) {
+      if (!error) self->Receive();
+    });
   }
-  return total == content_length;
-}
 
-bool WantsToStay(const mg_connection* connection, const mg_request_info& info) {
-  const char* header = mg_get_header(connection, "Connection");
-  if (header != nullptr) return mg_strcasecmp(header, "keep-alive") == 0;
-  return info.http_version != nullptr && std::string_view(info.http_version) == "1.1";
-}
+  // Makes every operation fail, which ends the connection.
+  void Close() {
+    ErrorCode ignored;
+    socket_.close(ignored);
+    waiting_since_ = Instant::max();
+  }
 
-// "Thu, 24 Dec 2026 08:00:00 GMT"
-std::string HttpDate() {
-  const time_t now = time(nullptr);
-  tm utc{};
-  char text[32];
-  gmtime_r(&now, &utc);
-  return std::string(text, strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc));
-}
+  // Instant::max() unless the connection is waiting for its client.
+  Instant waiting_since() const { return waiting_since_; }
 
-void Write(mg_connection* connection, const HttpResponse& response, bool gzipped, bool head,
-           bool stay) {
-  std::size_t bytes = response.body.size();
-  if (response.pieces) response.pieces([&](std::string_view piece) { bytes += piece.size(); });
-  std::string text = absl::StrFormat(
-      "HTTP/1.1 %d %s\r\nDate: %s\r\nContent-Type: %s\r\nContent-Length: %d\r\nVary: Accept, Accept-Encoding\r\n"
-      "%s%sConnection: %s\r\n\r\n",
-      response.code, mg_get_response_code_text(connection, response.code), HttpDate(), response.content_type,
-      bytes, gzipped ? "Content-Encoding: gzip\r\n" : "", response.headers,
-      stay ? "keep-alive" : "close");
-  if (!head) text += response.body;
-  const auto send = [&](std::string_view piece) {
-    return mg_write(connection, piece.data(), piece.size()) == static_cast<int>(piece.size());
-  };
-  bool reads = send(text);
-  if (!head && response.pieces) response.pieces([&](std::string_view piece) { reads = reads && send(piece); });
-}
+ private:
+  using Transferred = std::function<void(ErrorCode, std::size_t)>;
+  using Sent = std::function<void(bool)>;
 
-// Returns whether the body is compressed now.
-bool Compress(HttpResponse& response) {
-  if (!response.pieces && response.body.size() < kMinGzipBytes) return false;
-  std::string small = response.pieces ? GzipPieces(response.pieces) : Gzip(response.body);
-  if (small.empty()) return false;
-  response.body = std::move(small);
-  response.pieces = nullptr;
+  void CloseAfter(Duration timeout) {
+    waiting_since_ = Clock::now();
+    timer_.expires_after(timeout);
+    timer_.async_wait([weak = weak_from_this()](ErrorCode) {
+      const auto self = weak.lock();
+      if (self && self->timer_.expiry() <= std::chrono::steady_clock::now()) self->Close();
+    });
+  }
+
+  void StopWaiting() {
+    waiting_since_ = Instant::max();
+    timer_.expires_at(asio::steady_timer::time_point::max());
+  }
+
+  void ReadSome(Transferred done) {
+    if (tls_)
+      tls_->async_read_some(asio::buffer(buffer_), std::move(done));
+    else
+      socket_.async_read_some(asio::buffer(buffer_), std::move(done));
+  }
+
+  void Receive() {
+    ReadSome([self = shared_from_this()](ErrorCode error, std::size_t bytes) {
+      if (error) return;
+      self->reader_.Add({self->buffer_.data(), bytes});
+      self->Parse();
+    });
+  }
+
+  void Parse() {
+    const bool had_begun = reader_.has_begun();
+    auto parsed = reader_.Next();
+    if (!parsed.ok()) return Refuse(TextResponse(400, std::string(parsed.status().message()) + "\n"));
+    if (*parsed) return Dispatch(**std::move(parsed));
+    if (!had_begun && reader_.has_begun()) CloseAfter(kClientTimeout);
+    Receive();
+  }
+
+  void Refuse(const HttpResponse& response) {
+    output_ = ResponseHead(response, response.body.size(), false) + response.body;
+    Send(output_, [self = shared_from_this()](bool) { self->SayGoodbye(); });
+  }
+
+  void Dispatch(ParsedRequest parsed) {
+    StopWaiting();
+    parsed.request.tls = tls_.has_value();
+    // Connections that are merely kept must not fill the server.
+    parsed.keep_alive = parsed.keep_alive && loop_.connections.size() <= loop_.max_connections / 2;
+    loop_.requests_in_flight.With([](int& requests) { ++requests; });
+    keeps_loop_running_.emplace(loop_.events.get_executor());
+    RunInHandlerThread([self = shared_from_this(), parsed = std::move(parsed)]() mutable {
+      const bool is_complete = self->Respond(parsed);
+      // The last reference must end in the event loop.
+      asio::io_context& events = self->loop_.events;
+      asio::post(events, [self = std::move(self), stays = is_complete && parsed.keep_alive] { self->Finish(stays); });
+    });
+  }
+
+  // Runs in a handler's thread, and leaves in `output_` what remains to be sent. Returns false if the response is cut.
+  bool Respond(const ParsedRequest& parsed) {
+    HttpResponse response;
+    std::size_t bytes = 0;
+    const auto replace = [&](int code, const std::string& text) {
+      response = TextResponse(code, text);
+      bytes = text.size();
+    };
+    const absl::Status bug = Contain("serving a request", [&] {
+      response = loop_.handler(parsed.request);
+      bytes = PrepareBody(response, parsed.request);
+    });
+    if (!bug.ok()) replace(500, "internal error: see the exporter's log\n");
+    if (parsed.is_head) response.pieces = nullptr;
+    if (response.pieces && !streaming_slots.try_acquire()) replace(503, "too many clients are reading long pages\n");
+    output_ = ResponseHead(response, bytes, parsed.keep_alive);
+    if (!parsed.is_head) output_ += response.body;
+    if (!response.pieces) return true;
+    bool is_read = SendAndWait(std::exchange(output_, {}));
+    const auto send = [&](std::string_view piece) { is_read = is_read && SendAndWait(piece); };
+    const bool is_rendered = Contain("serving a request", [&] { response.pieces(send); }).ok();
+    streaming_slots.release();
+    return is_read && is_rendered;
+  }
+
+  // Runs in a handler's thread. The timer of Send() bounds the wait.
+  bool SendAndWait(std::string_view bytes) {
+    const auto result = std::make_shared<std::promise<bool>>();
+    auto is_sent = result->get_future();
+    asio::post(loop_.events, [this, bytes, result] { Send(bytes, [result](bool sent) { result->set_value(sent); }); });
+    return is_sent.get();
+  }
+
+  // `bytes` must remain valid until `done` is called.
+  void Send(std::string_view bytes, Sent done) {
+    if (bytes.empty()) {
+      StopWaiting();
+      return done(true);
+    }
+    CloseAfter(kClientTimeout);
+    Transferred next = [self = shared_from_this(), bytes, done = std::move(done)](ErrorCode error, std::size_t sent) {
+      if (error) return done(false);
+      self->Send(bytes.substr(sent), done);
+    };
+    if (tls_)
+      tls_->async_write_some(asio::buffer(bytes.data(), bytes.size()), std::move(next));
+    else
+      socket_.async_write_some(asio::buffer(bytes.data(), bytes.size()), std::move(next));
+  }
+
+  void Finish(bool stays) {
+    keeps_loop_running_.reset();
+    Send(output_, [self = shared_from_this(), stays](bool sent) {
+      std::string().swap(self->output_);
+      self->loop_.requests_in_flight.Change([](int& requests) { --requests; });
+      if (!sent) return;
+      if (!stays) return self->SayGoodbye();
+      self->CloseAfter(kKeepAliveTimeout);
+      self->Parse();
+    });
+  }
+
+  // Lets the client close first. Closing with unread input would reset the connection, and could discard the response.
+  void SayGoodbye() {
+    CloseAfter(kClientTimeout);
+    if (!tls_) return EndOutput();
+    // This sends close_notify without waiting for the client's.
+    SSL_set_shutdown(tls_->native_handle(), SSL_RECEIVED_SHUTDOWN);
+    tls_->async_shutdown([self = shared_from_this()](ErrorCode) { self->EndOutput(); });
+  }
+
+  void EndOutput() {
+    ErrorCode ignored;
+    socket_.shutdown(tcp::socket::shutdown_send, ignored);
+    DiscardInput();
+  }
+
+  void DiscardInput() {
+    socket_.async_read_some(asio::buffer(buffer_),
+                            Transferred([self = shared_from_this()](ErrorCode error, std::size_t) {
+                              if (!error) self->DiscardInput();
+                            }));
+  }
+
+  Loop& loop_;
+  tcp::socket socket_;
+  std::optional<asio::ssl::stream<tcp::socket&>> tls_;
+  asio::steady_timer timer_;
+  Instant waiting_since_ = Instant::max();
+  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> keeps_loop_running_;
+  std::array<char, 2048> buffer_;
+  RequestReader reader_;
+  std::string output_;
+};
+
+void CloseOnExec(int descriptor) { fcntl(descriptor, F_SETFD, FD_CLOEXEC); }
+
+// Closes the connection that has waited longest for its client, so that slow clients cannot keep a scrape out. Returns
+// false if every connection is waiting for its handler.
+bool CloseSlowest(Loop& loop) {
+  const auto slowest = std::ranges::min_element(loop.connections, {}, &Connection::waiting_since);
+  if (slowest == loop.connections.end() || (*slowest)->waiting_since() == Instant::max()) return false;
+  (*slowest)->Close();
   return true;
 }
 
-HttpRequest Request(const mg_connection* connection, const mg_request_info& info) {
-  HttpRequest request;
-  request.method = info.request_method != nullptr ? info.request_method : "";
-  request.path = info.local_uri != nullptr ? info.local_uri : "";
-  request.query = info.query_string != nullptr ? info.query_string : "";
-  request.accept = Header(connection, "Accept");
-  request.accept_encoding = Header(connection, "Accept-Encoding");
-  request.authorization = Header(connection, "Authorization");
-  request.scrape_timeout = Header(connection, "X-Prometheus-Scrape-Timeout-Seconds");
-  request.host = Header(connection, "Host");
-  request.tls = info.is_ssl != 0;
-  return request;
-}
-
-void Serve(mg_connection* connection, const HttpServer::Handler& handler, KeepAliveSlots& slots) {
-  const mg_request_info& info = *mg_get_request_info(connection);
-  HttpRequest request = Request(connection, info);
-  bool stay = WantsToStay(connection, info) && slots.Acquire(connection);
-  if (info.content_length != 0 && !DiscardBody(connection, info.content_length)) stay = false;
-  bool head = request.method == "HEAD";
-  if (head) request.method = "GET";
-  if (!stay) mg_disable_connection_keep_alive(connection);
-  const absl::Status bug = Contain("serving a request", [&] {
-    // The threads of civetweb have stacks of only 100 KiB, and no option changes that.
-    HttpResponse response = std::async(std::launch::async, [&] { return handler(request); }).get();
-    const bool gzip = AcceptsGzip(request.accept_encoding) && Compress(response);
-    Write(connection, response, gzip, head, stay);
+void Accept(Loop& loop, tcp::acceptor& acceptor) {
+  acceptor.async_accept([&loop, &acceptor](ErrorCode error, tcp::socket socket) {
+    if (!acceptor.is_open()) return;
+    if (error) {  // The process may be out of descriptors.
+      const auto pause = std::make_shared<asio::steady_timer>(loop.events, kAcceptAgainAfter);
+      return pause->async_wait([&loop, &acceptor, pause](ErrorCode) { Accept(loop, acceptor); });
+    }
+    Accept(loop, acceptor);
+    if (loop.connections.size() >= loop.max_connections && !CloseSlowest(loop)) return;
+    CloseOnExec(socket.native_handle());
+    socket.set_option(tcp::no_delay(true), error);
+    std::make_shared<Connection>(loop, std::move(socket))->Start();
   });
-  if (bug.ok()) return;
-  // Write() renders the body once before it sends anything. Should it fail later, the client sees the connection close.
-  mg_disable_connection_keep_alive(connection);
-  Write(connection, TextResponse(500, "internal error: see the exporter's log\n"), false, head, false);
 }
 
-// How civetweb spells the address.
-absl::StatusOr<std::string> ListeningPort(const HostPort& at) {
-  bool has_v6 = mg_check_feature(MG_FEATURES_IPV6) != 0;
-  std::string port = std::to_string(at.port);
-  if (at.host.empty()) return has_v6 ? "+" + port : port;
-  auto addresses = Resolve(at.host, Deadline::In(5s));
+absl::Status Bind(tcp::acceptor& acceptor, const tcp::endpoint& at, bool both_families) {
+  try {
+    acceptor.open(at.protocol());
+    CloseOnExec(acceptor.native_handle());
+    acceptor.set_option(tcp::acceptor::reuse_address(true));
+    if (at.address().is_v6()) acceptor.set_option(asio::ip::v6_only(!both_families));
+    acceptor.bind(at);
+    acceptor.listen(kBacklog);
+  } catch (const boost::system::system_error& error) {
+    ErrorCode ignored;
+    acceptor.close(ignored);
+    return absl::UnavailableError(error.code().message());
+  }
+  setsockopt(acceptor.native_handle(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &kDeferAcceptSeconds, sizeof kDeferAcceptSeconds);
+  return absl::OkStatus();
+}
+
+absl::Status ListenOn(tcp::acceptor& acceptor, const HostPort& at) {
+  const auto port = static_cast<unsigned short>(at.port);
+  // The host may lack IPv6, or a proxy may hold the port for IPv6.
+  if (at.host.empty())
+    return Bind(acceptor, {tcp::v6(), port}, true).ok() ? absl::OkStatus() : Bind(acceptor, {tcp::v4(), port}, false);
+  const auto addresses = Resolve(at.host, Deadline::In(5s));
   if (!addresses.ok()) return addresses.status();
-  for (const std::string& address : *addresses) {
-    bool v6 = address.find(':') != address.npos;
-    if (!v6 || has_v6) return ToText({address, at.port});
-  }
-  return absl::UnavailableError("this system's civetweb is built without IPv6");
-}
-
-bool ListensOn(int fd, int port) {
-  int listening = 0;
-  socklen_t size = sizeof listening;
-  if (getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listening, &size) != 0 || !listening) return false;
-  sockaddr_in6 at{};  // the port is where sockaddr_in has it
-  size = sizeof at;
-  return getsockname(fd, reinterpret_cast<sockaddr*>(&at), &size) == 0 &&
-         ntohs(at.sin6_port) == port;
-}
-
-// Lets the kernel keep connections until they say something: a thread each, silent ones would use
-// up civetweb's threads. civetweb does not tell its socket, so we look for it.
-void DeferAccept(int port) {
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
-    int fd = atoi(entry.path().filename().c_str());
-    if (!ListensOn(fd, port)) continue;
-    setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &kDeferSeconds, sizeof kDeferSeconds);
-  }
+  const auto ipv4 = std::ranges::find_if(*addresses, [](auto& address) { return address.find(':') == address.npos; });
+  ErrorCode error;
+  const auto address = asio::ip::make_address(ipv4 != addresses->end() ? *ipv4 : addresses->at(0), error);
+  return error ? absl::UnavailableError(error.message()) : Bind(acceptor, {address, port}, false);
 }
 
 }  // namespace
 
-std::string QueryParameter(std::string_view query, std::string_view name) {
-  std::string value(query.size() + 1, '\0');
-  const int length = mg_get_var(query.data(), query.size(), std::string(name).c_str(), value.data(), value.size());
-  value.resize(static_cast<std::size_t>(std::max(length, 0)));
-  return value;
-}
-
 struct HttpServer::Impl {
-  Handler handler;
-  std::shared_ptr<ServerTls> tls;
-  Guarded<int> serving{0};
-  KeepAliveSlots keep_alive;
-  mg_context* context = nullptr;
-  std::vector<int> ports;
-
-  ~Impl() {
-    if (context != nullptr) mg_stop(context);
-  }
-
-  static int BeginRequest(mg_connection* connection) {
-    auto* impl = static_cast<Impl*>(mg_get_user_data(mg_get_context(connection)));
-    impl->serving.With([](int& n) { ++n; });
-    Serve(connection, impl->handler, impl->keep_alive);
-    impl->serving.Change([](int& n) { --n; });
-    return 1;
-  }
-
-  static void ConnectionClosed(const mg_connection* connection) {
-    static_cast<Impl*>(mg_get_user_data(mg_get_context(connection)))->keep_alive.Release(connection);
-  }
-
-  // Also asked when civetweb ends: 1 says that the context is not its own.
-  static int TlsContext(void** context, void* impl) {
-    *context = static_cast<Impl*>(impl)->tls->context();
-    return 1;
-  }
-
-  // Starts civetweb; what it says when it cannot.
-  std::string Listen(const std::string& listening_ports) {
-    static const unsigned initialised = mg_init_library(MG_FEATURES_DEFAULT);
-    (void)initialised;
-    const char* options[] = {
-        "listening_ports", listening_ports.c_str(), "num_threads", "104",
-        "request_timeout_ms", "5000", "keep_alive_timeout_ms", "30000",
-        "enable_keep_alive", "yes", "tcp_nodelay", "1",
-        "max_request_size", "16384", "connection_queue", "256",
-        "listen_backlog", "4096", "enable_auth_domain_check", "no", nullptr};
-    mg_callbacks callbacks{};
-    callbacks.begin_request = BeginRequest;
-    callbacks.connection_close = ConnectionClosed;
-    callbacks.log_message = LogMessage;
-    if (tls) callbacks.external_ssl_ctx = TlsContext;
-    std::string error;
-    start_error = &error;
-    context = mg_start(&callbacks, this, options);
-    start_error = nullptr;
-    mg_server_port all[kMaxAddresses] = {};
-    const int count = context != nullptr ? mg_get_server_ports(context, kMaxAddresses, all) : 0;
-    for (int i = 0; i < count; ++i) ports.push_back(all[i].port);
-    return error;
-  }
+  Loop loop;
+  std::list<tcp::acceptor> acceptors;
+  int port = 0;
+  std::thread thread;
 };
 
 HttpServer::HttpServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-HttpServer::~HttpServer() = default;
-int HttpServer::port() const { return impl_->ports.empty() ? 0 : impl_->ports[0]; }
+
+HttpServer::~HttpServer() {
+  asio::post(impl_->loop.events, [this] {
+    for (tcp::acceptor& acceptor : impl_->acceptors) acceptor.close();
+    for (Connection* connection : impl_->loop.connections) connection->Close();
+  });
+  impl_->thread.join();
+}
+
+int HttpServer::port() const { return impl_->port; }
 
 absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const std::string& addresses, Handler handler,
                                                               std::shared_ptr<ServerTls> tls) {
-  auto failed = [&](const std::string& why) {
-    return absl::UnavailableError("listen on " + addresses + ": " + why);
-  };
-  std::string listening_ports;
-  std::istringstream list(addresses + ",");
-  for (std::string address; std::getline(list, address, ',');) {
-    auto at = ParseHostPort(address);
-    if (!at.ok()) return at.status();
-    auto listening_port = ListeningPort(*at);
-    if (!listening_port.ok()) return failed(std::string(listening_port.status().message()));
-    listening_ports += (listening_ports.empty() ? "" : ",") + *listening_port + (tls ? "s" : "");
-  }
   auto impl = std::make_unique<Impl>();
-  impl->handler = std::move(handler);
-  impl->tls = std::move(tls);
-  std::string error = impl->Listen(listening_ports);
-  if (impl->context == nullptr) return failed(error);
-  for (int port : impl->ports) DeferAccept(port);
+  Loop& loop = impl->loop;
+  for (const std::string_view address : Split(addresses, ',')) {
+    const auto at = ParseHostPort(address);
+    if (!at.ok()) return at.status();
+    if (const absl::Status status = ListenOn(impl->acceptors.emplace_back(loop.events), *at); !status.ok())
+      return absl::UnavailableError("listen on " + std::string(address) + ": " + std::string(status.message()));
+  }
+  impl->port = impl->acceptors.front().local_endpoint().port();
+  loop.handler = std::move(handler);
+  loop.tls = std::move(tls);
+  if (loop.tls) {
+    auto* context = static_cast<SSL_CTX*>(loop.tls->context());
+    SSL_CTX_up_ref(context);
+    loop.tls_context.emplace(context);
+  }
+  for (tcp::acceptor& acceptor : impl->acceptors) Accept(loop, acceptor);
+  StartHandlerThread();
+  impl->thread = NewThread("serving requests", [&loop] {
+    // An exception ends only the connection in which it occurred.
+    while (!Contain("serving a connection", [&] { loop.events.run(); }).ok()) {
+    }
+  });
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }
 
 bool HttpServer::Drain(const Deadline& deadline) {
-  auto idle = [](int& n) { return n == 0; };
-  return impl_->serving.Await(deadline.at(), idle, idle);
+  const auto is_idle = [](int& requests) { return requests == 0; };
+  return impl_->loop.requests_in_flight.Await(deadline.at(), is_idle, is_idle);
 }

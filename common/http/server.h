@@ -30,20 +30,18 @@ inline HttpResponse TextResponse(int code, std::string body, std::string headers
   return {.code = code, .body = std::move(body), .headers = std::move(headers)};
 }
 
-// Serves its listening sockets with civetweb, reduced to one entrance (begin_request), so that none
-// of its file, CGI, WebDAV or websocket code can be reached. TCP_DEFER_ACCEPT keeps connections
-// that say nothing away from the 104 threads. Up to 64 KiB of a request's body are read and ignored;
-// answers gzipped for clients that accept it; keep-alive for 64 connections, with TCP_NODELAY. Who answers 405 says in
-// the headers what is allowed.
+// Serves HTTP/1.1 with one thread for all connections, so idle and slow clients occupy no thread and delay no scrape.
+// It holds up to 512 connections, and then closes the one that has waited longest for its client. A request's body is
+// ignored, and responses are compressed for clients that accept it. A handler that returns 405 must add the header Allow.
 class HttpServer {
  public:
   using Handler = std::function<HttpResponse(const HttpRequest&)>;
   // `addresses`, with commas: ":PORT", "HOST:PORT", "[v6]:PORT"; port 0 picks a free one.
   // InvalidArgument when one is none of these, Unavailable when it cannot listen there. `handler` is
-  // called by many threads. With `tls` it speaks nothing else.
+  // called by many threads. With `tls` it speaks nothing else. Throws std::system_error if it has no thread.
   static absl::StatusOr<std::unique_ptr<HttpServer>> Start(const std::string& addresses, Handler handler,
                                                            std::shared_ptr<ServerTls> tls = nullptr);
-  // Stops within about two seconds; requests in flight are cut. Drain first.
+  // Cuts all connections, and waits for the handlers that are running. Drain first.
   ~HttpServer();
   int port() const;  // of the first address
   // Waits until no request is being served, or `deadline`. The handler decides what new ones get.

@@ -72,9 +72,15 @@ std::vector<std::string> NamesIn(X509* x) {
   return names;
 }
 
+// Where a context has its options. The HTTP server's library takes the index 0 for itself.
+int OptionsIndex() {
+  static const int index = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
+  return index;
+}
+
 int Verify(int verified, X509_STORE_CTX* chain) {
   const auto* ssl = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx()));
-  const auto& o = *static_cast<const ServerTlsOptions*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), 0));
+  const auto& o = *static_cast<const ServerTlsOptions*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), OptionsIndex()));
   if (o.clients == Clients::kRequested || o.clients == Clients::kAnyCertificate) verified = 1;
   if (!verified || o.client_names.empty() || X509_STORE_CTX_get_error_depth(chain) > 0) return verified;
   const auto names = NamesIn(X509_STORE_CTX_get_current_cert(chain));
@@ -129,7 +135,7 @@ absl::StatusOr<ServerContext> MakeServerContext(const ServerTlsOptions& o) {
   SSL_CTX_set_session_cache_mode(c, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(
       c, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | (o.prefer_server_ciphers ? SSL_OP_CIPHER_SERVER_PREFERENCE : 0));
-  SSL_CTX_set_ex_data(c, 0, const_cast<ServerTlsOptions*>(&o));
+  SSL_CTX_set_ex_data(c, OptionsIndex(), const_cast<ServerTlsOptions*>(&o));
   SSL_CTX_set_verify(c, ModeOf(o.clients), Verify);
   if (auto set = SetNames(c, o); !set.ok()) return set;
 

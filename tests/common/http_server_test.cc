@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include <atomic>
+#include <filesystem>
 #include <iostream>
 #include <map>
 #include <thread>
@@ -10,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "common/guarded.h"
+#include "common/http/handler_threads.h"
 #include "tests/support/files.h"
 #include "tests/support/loopback.h"
 #include "tests/support/wait.h"
@@ -40,6 +42,10 @@ HttpResponse Handle(const HttpRequest& r) {
   if (r.method != "GET" && r.method != "POST") return {405, "text/plain", "", "Allow: GET, POST\r\n"};
   if (r.path == "/page") return {200, "text/plain", kPage};
   if (r.path == "/huge") return {200, "text/plain", std::string(64 << 20, 'h')};
+  if (r.path == "/pieces")
+    return {.body = "", .pieces = [count = std::stoi(r.query)](const TextSink& sink) {
+              for (int i = 0; i < count; ++i) sink(kPage);
+            }};
   if (r.path == "/deep") return UseMuchStack();
   if (r.path == "/missing") return {404, "text/plain", "missing\n"};
   if (r.path == "/held") {
@@ -54,7 +60,6 @@ HttpResponse Handle(const HttpRequest& r) {
 
 class HttpServerTest : public testing::Test {
  protected:
-  // One server for all: civetweb takes two seconds to stop.
   static void SetUpTestSuite() {
     auto server = HttpServer::Start("127.0.0.1:0", Handle);
     ASSERT_TRUE(server.ok()) << server.status();
@@ -290,11 +295,61 @@ TEST_F(HttpServerTest, IdleKeepAliveConnectionsLeaveThreadsForAScrape) {
   EXPECT_TRUE(Eventually([] { return Ask(Connect(), "GET", "/").headers["Connection"] == "keep-alive"; }));
 }
 
-TEST_F(HttpServerTest, AReaderWhoStopsCostsOneThread) {
+TEST_F(HttpServerTest, AReaderThatStopsIsCutOff) {
   Socket s = Connect();
   Send(s, "GET /huge HTTP/1.1\r\nHost: x\r\n\r\n", Deadline::In(5s));
   EXPECT_TRUE(Healthy());
   EXPECT_TRUE(server_->Drain(Deadline::In(30s)));
+}
+
+std::size_t ThreadCount() {
+  return static_cast<std::size_t>(std::ranges::distance(std::filesystem::directory_iterator("/proc/self/task")));
+}
+
+// There are more of them than the server keeps.
+TEST_F(HttpServerTest, SlowClientsTakeNoThreadAndKeepNoScrapeOut) {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = limit.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &limit);
+  const std::size_t threads_before = ThreadCount();
+  std::vector<Socket> slow;
+  for (int i = 0; i < 600; ++i) {
+    const std::string part = i % 2 == 0 ? "GET / HT" : "POST / HTTP/1.1\r\nContent-Length: 9\r\n\r\nfour";
+    Send(slow.emplace_back(Connect()), part, Deadline::In(5s));
+  }
+  EXPECT_TRUE(Healthy());
+  EXPECT_LE(ThreadCount(), threads_before + 1);
+  Send(slow.back(), "+five", Deadline::In(5s));
+  EXPECT_EQ(ReadReply(slow.back()).body, "POST|/|||");
+}
+
+TEST_F(HttpServerTest, ReadersThatStopLeaveThreadsForAScrape) {
+  std::vector<Socket> stopped;
+  for (int i = 0; i < kMaxHandlerThreads + 8; ++i)
+    Send(stopped.emplace_back(Connect()), "GET /pieces?200 HTTP/1.1\r\n\r\n", Deadline::In(5s));
+  EXPECT_EQ(Ask(Connect(), "GET", "/pieces?1").body, kPage);
+  const auto is_refused = [](const Socket& s) { return ReadReply(s, true).code == 503; };
+  EXPECT_GT(std::ranges::count_if(stopped, is_refused), 0);
+  stopped.clear();
+  EXPECT_TRUE(server_->Drain(Deadline::In(30s)));
+}
+
+TEST_F(HttpServerTest, SendsALongPageInPieces) {
+  Socket s = Connect();
+  EXPECT_EQ(Ask(s, "HEAD", "/pieces?20").headers["Content-Length"], std::to_string(20 * kPage.size()));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE(Ask(s, "GET", "/pieces?20").body == std::string(20 * kPage.size(), 'x'));
+}
+
+TEST_F(HttpServerTest, ReadsRequestsAsPeopleWriteThem) {
+  for (std::string request : {"GET /a/b HTTP/1.0\n\n", "GET //a/./c/../%62 HTTP/1.1\nHost: x\r\n\n",
+                              "\r\nGET http://x:1/a/b?c HTTP/1.1\r\n\r\n"}) {
+    Socket s = Connect();
+    for (char byte : request) Send(s, std::string(1, byte), Deadline::In(5s));
+    EXPECT_EQ(ReadReply(s).body, "GET|/a/b|||") << request;
+  }
+  EXPECT_EQ(QueryParameter("a=1&target=x%2Fy+z%3&target=2", "target"), "x/y z%3");
+  EXPECT_EQ(QueryParameter("targets=1&target", "target"), "");
 }
 
 TEST_F(HttpServerTest, ServesManyAtOnce) {
@@ -326,6 +381,16 @@ TEST_F(HttpServerTest, SaysWhyItCannotListen) {
 
 TEST(HttpServer, ListensOnAllAddresses) {
   auto server = HttpServer::Start(":0", Handle);
+  ASSERT_TRUE(server.ok()) << server.status();
+  auto s = Dial("127.0.0.1", (*server)->port(), Deadline::In(5s));
+  ASSERT_TRUE(s.ok()) << s.status();
+  EXPECT_EQ(Ask(*s, "GET", "/").code, 200);
+}
+
+TEST(HttpServer, ListensOnIpv4IfAProxyHoldsThePortForIpv6) {
+  auto proxy = HttpServer::Start("[::]:0", Handle);
+  // A host without IPv6 takes the same path.
+  auto server = HttpServer::Start(":" + std::to_string(proxy.ok() ? (*proxy)->port() : 0), Handle);
   ASSERT_TRUE(server.ok()) << server.status();
   auto s = Dial("127.0.0.1", (*server)->port(), Deadline::In(5s));
   ASSERT_TRUE(s.ok()) << s.status();

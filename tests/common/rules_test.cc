@@ -203,7 +203,7 @@ TEST(Rules, SharedHeadersOfAnExporterIncludeNeitherEyesNorPages) {
 // Each library is behind one seam: a file and its header.
 TEST(Rules, LibrariesAreIncludedInOnePlace) {
   const std::map<std::string, std::vector<std::string>> places = {
-      {"civetweb", {"common/http/server."}},
+      {"boost/", {"common/http/messages.", "common/http/server."}},
       {"curl/", {"common/http/client.", "common/http/curl", "common/http/stream."}},
       {"crypt.h", {"common/app/web_guard."}},
       {"cmark-gfm", {"common/pages/runbook_page."}},
@@ -211,7 +211,7 @@ TEST(Rules, LibrariesAreIncludedInOnePlace) {
       {"yaml-cpp/", {"common/config/document."}},
       {"prometheus/", {"common/app/self.", "common/metric_page."}},
       {"zlib.h", {"common/gzip.", "exporters/backup-status/eyes/gzip_decoder.", "exporters/backup-status/eyes/zip."}},
-      {"openssl/", {"common/http/server.", "common/net/ca_store.", "common/net/certificate.", "common/net/tls.", "common/net/tls_server.",
+      {"openssl/", {"common/net/ca_store.", "common/net/certificate.", "common/net/tls.", "common/net/tls_server.",
                     "common/sha256.", "exporters/backup-status/eyes/digest."}},
       {"libpq", {"exporters/postgres-ha/eyes/connection.", "exporters/sentinelctl/restore/session."}},
       {"archive", {"exporters/sentinelctl/restore/unpack.", "exporters/sentinelctl/restore/base_backup."}},
