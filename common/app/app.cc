@@ -14,6 +14,7 @@
 #include "common/app/drop_in.h"
 #include "common/app/flags.h"
 #include "common/app/installation.h"
+#include "common/app/listening.h"
 #include "common/app/running.h"
 #include "common/app/self.h"
 #include "common/app/service_manager.h"
@@ -135,47 +136,12 @@ constexpr char kProxyVariablesIgnored[] = "proxy variables are ignored: only sit
 // Returns the configuration of a drop-in, which is empty for another exporter, and the warnings about ignored settings.
 absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, const std::string& config_file,
                                                      const SplitArguments& arguments) {
-  auto read = IsDropIn(exporter, config_file) ? exporter.replaces->configuration() : UsualConfiguration();
+  const bool has_usual_flags = !arguments.usual_flags.empty();
+  auto read = IsDropIn(exporter, config_file, has_usual_flags) ? exporter.replaces->configuration() : UsualConfiguration();
   if (!read.ok()) return read;
-  for (auto& more : {IgnoredVariables(exporter, config_file), arguments.flag_warnings})
+  for (auto& more : {IgnoredVariables(exporter, config_file, has_usual_flags), arguments.flag_warnings})
     read->warnings.insert(read->warnings.end(), more.begin(), more.end());
   return read;
-}
-
-std::vector<Listener> ListenersOf(const Exporter& exporter, const Flag& flag, bool is_drop_in) {
-  if (is_drop_in) return DropInListeners(exporter, flag.given.empty() ? std::nullopt : std::optional(flag.value));
-  if (exporter.replaces && (flag.value + ",").find(":" + std::to_string(exporter.replaces->port) + ",") != flag.value.npos)
-    Log(Level::kWarn, "a scrape job for " + std::string(exporter.replaces->name) + " gets none of its series from this port: " +
-                          "start the exporter with that one's variables, or use /discovery");
-  return {{flag.value}};
-}
-
-absl::StatusOr<Running::HttpServers> Listen(const Exporter& exporter, const std::vector<Listener>& listeners,
-                                            Running* running, WebGuard* guard) {
-  Running::HttpServers servers;
-  for (const Listener& listener : listeners) {
-    auto answer = [running, guard, series = listener.series](const HttpRequest& request) {
-      return guard->Answer(request, [&](auto& allowed) { return running->Answer(allowed, series); });
-    };
-    const std::string usual = exporter.replaces ? "the series of " + std::string(exporter.replaces->name) : "";
-    auto server = HttpServer::Start(listener.addresses, answer, guard->tls());
-    const bool is_last_chance = servers.empty() && &listener == &listeners.back();
-    if (!server.ok() && (listener.is_required || is_last_chance)) return server.status();
-    if (!server.ok()) {
-      Log(Level::kWarn, "starting without the port for " + (listener.series == Series::kOwn ? "its own series" : usual),
-          {{"error", std::string(server.status().message())}});
-      continue;
-    }
-    const std::string port = std::to_string((*server)->port());
-    if (servers.empty())
-      Log(Level::kInfo, "listening", {{"program", exporter.name}, {"version", LongVersion()},
-                                      {"address", listener.addresses}, {"port", port}});
-    if (!servers.empty() || listener.series != Series::kOwn)
-      Log(Level::kInfo, "serving " + (listener.series == Series::kOwn ? "its own series" : usual),
-          {{"address", listener.addresses}, {"port", port}});
-    servers.push_back(*std::move(server));
-  }
-  return servers;
 }
 
 // Runs until a signal; never returns, because other threads may still be at work.
@@ -183,7 +149,6 @@ absl::StatusOr<Running::HttpServers> Listen(const Exporter& exporter, const std:
   PrepareProcess();
   for (auto& warning : drop_in.warnings) Log(Level::kWarn, warning);
   const bool is_drop_in = !drop_in.yaml.empty();
-  const auto listeners = ListenersOf(exporter, FindFlag(flags, "web.listen-address"), is_drop_in);
   Running::Options options{Value(flags, "config.file"), Value(flags, "state.dir"),
                            Value(flags, "web.telemetry-path"),
                            !Value(flags, "web.enable-lifecycle").empty(), drop_in};
@@ -195,7 +160,7 @@ absl::StatusOr<Running::HttpServers> Listen(const Exporter& exporter, const std:
   auto guard = WebGuard::Open(Value(flags, "web.config.file"));
   if (!guard.ok()) _exit(Complain(exporter.name, std::string(guard.status().message()), 1));
   if (!running->Load().empty()) _exit(1);
-  auto servers = Listen(exporter, listeners, running, guard->get());
+  auto servers = StartListening(exporter, FindFlag(flags, "web.listen-address"), is_drop_in, *running, **guard);
   if (!servers.ok()) _exit(Complain(exporter.name, std::string(servers.status().message()), 1));
   if (auto names = UnusedProxyVariables(); !names.empty())
     Log(Level::kWarn, kProxyVariablesIgnored, {{"variables", names}});
@@ -208,7 +173,7 @@ absl::StatusOr<Running::HttpServers> Listen(const Exporter& exporter, const std:
 int Main(const Exporter& exporter, int argc, char** argv) {
   const auto defaults = Flags(exporter);
   auto flags = defaults;
-  const auto arguments = TakeUsualFlags(exporter, {argv, argv + argc});
+  auto arguments = TakeUsualFlags(exporter, {argv, argv + argc});
   if (!arguments.ok()) return Complain(exporter.name, std::string(arguments.status().message()), 2);
   std::vector<char*> own = ArgumentPointers(arguments->own);
   if (auto parsed = ParseFlags(static_cast<int>(arguments->own.size()), own.data(), flags); !parsed.ok())
@@ -222,9 +187,10 @@ int Main(const Exporter& exporter, int argc, char** argv) {
   if (on("list-metrics"))
     return std::fputs(ListMetrics(Value(flags, "list-metrics") == "json").c_str(), stdout), 0;
   if (on("list-causes")) return std::fputs(ListCauses().c_str(), stdout), 0;
-  if (!arguments->usual_flags.empty() && !IsDropIn(exporter, Value(flags, "config.file")))
+  IgnoreUsualConfigFile(exporter, flags, *arguments);
+  if (!arguments->usual_flags.empty() && !IsDropIn(exporter, Value(flags, "config.file"), true))
     return Complain(exporter.name, arguments->usual_flags.front() + " is a flag of " + std::string(exporter.replaces->name) +
-                                       ", and is accepted only if that exporter's settings name the server (see --help)", 2);
+                                       ", and cannot be combined with --config.file or this exporter's own variables", 2);
   const auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments);
   if (!drop_in.ok()) return Complain(exporter.name, std::string(drop_in.status().message()), 1);
   if (on("check-config")) {

@@ -98,10 +98,6 @@ std::string WithPort(const std::string& list, const std::string& port) {
   return addresses.empty() ? ":" + port : Join({addresses.begin(), addresses.end()}, ",");
 }
 
-bool HasPort(const std::string& list, int port) {
-  return std::ranges::any_of(ValidAddresses(list), [&](const HostPort& address) { return address.port == port; });
-}
-
 bool SharesAPort(const std::string& a, const std::string& b) {
   return std::ranges::any_of(ValidAddresses(a),
                              [&](const HostPort& at) { return at.port != 0 && HasPort(b, at.port); });
@@ -145,17 +141,35 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
   return split;
 }
 
-bool IsDropIn(const Exporter& exporter, const std::string& config_file) {
+bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags) {
   if (!exporter.replaces || !config_file.empty() || HasOwnVariables(exporter)) return false;
+  if (has_usual_flags) return true;
   return std::ranges::any_of(exporter.replaces->settings, [](const UsualSetting& setting) {
     return setting.use == UsualSetting::kServer && !Listed(std::string(setting.variable)).empty();
   });
 }
 
-std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file) {
+void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments) {
+  std::string& file = std::ranges::find(flags, "config.file", &Flag::name)->value;
+  if (file.empty() || !IsDropIn(exporter, "") || exporter.replaces->config_keys.empty()) return;
+  Fields config = Fields::FromFile(file);
+  const std::vector<std::string> keys = config.Keys();
+  const auto is_usual = [&](const std::string& key) {
+    return std::ranges::count(exporter.replaces->config_keys, key) > 0;
+  };
+  // A file that cannot be read has no keys either, and may be ours.
+  const bool is_usual_file =
+      keys.empty() ? file == "/dev/null" || config.Finish().ok() : std::ranges::all_of(keys, is_usual);
+  if (!is_usual_file) return;
+  arguments.flag_warnings.push_back(IgnoredText(*exporter.replaces, "--config.file", {UsualSetting::kIgnored}));
+  file.clear();
+}
+
+std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file,
+                                          bool has_usual_flags) {
   if (!exporter.replaces) return {};
   const UsualExporter& usual = *exporter.replaces;
-  const bool is_drop_in = IsDropIn(exporter, config_file);
+  const bool is_drop_in = IsDropIn(exporter, config_file, has_usual_flags);
   std::vector<std::string> sentences;
   for (const std::string& name : SetVariables()) {
     const UsualSetting* setting = FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
@@ -178,7 +192,11 @@ std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use) {
   return setting == nullptr ? "" : std::getenv(std::string(setting->variable).c_str());
 }
 
-std::vector<Listener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given) {
+bool HasPort(const std::string& addresses, int port) {
+  return std::ranges::any_of(ValidAddresses(addresses), [&](const HostPort& address) { return address.port == port; });
+}
+
+std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given) {
   const UsualExporter& usual = exporter.replaces.value();
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
@@ -188,7 +206,7 @@ std::vector<Listener> DropInListeners(const Exporter& exporter, const std::optio
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });
   const bool flag_is_ambiguous = shares_the_flag && by_variable.empty() && !HasPort(own, exporter.port);
   if (!flag_is_ambiguous && !SharesAPort(own, for_usual_series))
-    return {{own, Series::kOwn, given.has_value()}, {for_usual_series, Series::kUsual, false}};
-  if (HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, Series::kBoth}};
-  return {{own, Series::kBoth}, {WithPort(own, own_port), Series::kOwn, false}};
+    return {{own, ServedSeries::kOwn, given.has_value()}, {for_usual_series, ServedSeries::kUsual, false}};
+  if (HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, ServedSeries::kBoth}};
+  return {{own, ServedSeries::kBoth}, {WithPort(own, own_port), ServedSeries::kOwn, false}};
 }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/app/app.h"
+#include "common/app/flags.h"
 
 // An exporter is a drop-in when the variables or flags of the usual exporter name its server. It then also listens on
 // that exporter's port, so that the user's scrape job continues. These functions read and set the environment, so call
@@ -19,24 +20,33 @@ struct SplitArguments {
 // lacks its value, or has a secret.
 absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const std::vector<std::string>& arguments);
 
-// Our own configuration file and variables take precedence.
-bool IsDropIn(const Exporter& exporter, const std::string& config_file);
+// Our own configuration file and variables take precedence. Any flag of the usual exporter suffices, because that
+// exporter may have a default address.
+bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags = false);
+
+// Takes --config.file out of `flags` if the exporter is otherwise a drop-in, and the file has no key but the usual
+// exporter's. We would refuse such a file.
+void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, SplitArguments& arguments);
 
 // Returns a sentence for each variable that is set, but has no effect.
-std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file);
+std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file,
+                                          bool has_usual_flags = false);
 
 // Returns the value of the usual exporter's variable for that use, or "".
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use);
 
 // Which series the path of the metrics has.
-enum class Series { kOwn, kUsual, kBoth };
+enum class ServedSeries { kOwn, kUsual, kBoth };
 
-struct Listener {
+struct WebListener {
   std::string addresses;  // Separated by commas.
-  Series series = Series::kOwn;
+  ServedSeries series = ServedSeries::kOwn;
   bool is_required = true;  // The exporter starts without the others, as long as it can listen somewhere.
-  bool operator==(const Listener&) const = default;
+  bool operator==(const WebListener&) const = default;
 };
 
+// Whether one of the addresses, which are separated by commas, has that port.
+bool HasPort(const std::string& addresses, int port);
+
 // Returns where a drop-in listens. `given` is the value of --web.listen-address, if the flag is there.
-std::vector<Listener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given);
+std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::optional<std::string>& given);

@@ -256,17 +256,17 @@ HttpResponse Running::UsualMetrics(const HttpRequest& request, bool with_own_ser
   return UsualResponse(probes_, options_.drop_in.targets, own_series, deadline);
 }
 
-HttpResponse Running::RouteOnUsualPort(const HttpRequest& request, Series series) {
+HttpResponse Running::RouteOnUsualPort(const HttpRequest& request, ServedSeries series) {
   const UsualExporter& usual = exporter_.replaces.value();
   if (request.method != "GET") return Route(request);
   if (request.path == options_.usual_metrics_path)
-    return UsualMetrics(request, series == Series::kBoth && request.path == options_.metrics_path);
+    return UsualMetrics(request, series == ServedSeries::kBoth && request.path == options_.metrics_path);
   if (usual.is_monitored != nullptr && request.path == usual.target_path) {
     if (usual.is_monitored(QueryParameter(request.query, "target"))) return UsualMetrics(request, false);
     return TextResponse(400, "the exporter monitors only the server that it was started with\n");
   }
   // A job that got only our own series from this port would stay green, and see nothing.
-  if (series == Series::kUsual && request.path == options_.metrics_path) return TextResponse(404, "not found\n");
+  if (series == ServedSeries::kUsual && request.path == options_.metrics_path) return TextResponse(404, "not found\n");
   HttpRequest ours = request;
   for (const auto& [alias, path] : usual.aliases)
     if (request.path == alias) ours.path = path;
@@ -354,8 +354,8 @@ HttpResponse Running::Route(const HttpRequest& request) {
   return TextResponse(404, "not found\n");
 }
 
-HttpResponse Running::Answer(const HttpRequest& request, Series series) {
-  HttpResponse response = series == Series::kOwn ? Route(request) : RouteOnUsualPort(request, series);
+HttpResponse Running::Answer(const HttpRequest& request, ServedSeries series) {
+  HttpResponse response = series == ServedSeries::kOwn ? Route(request) : RouteOnUsualPort(request, series);
   response.headers += "X-Content-Type-Options: nosniff\r\n";
   bool known = request.path == options_.metrics_path ||
                std::count(std::begin(kPaths), std::end(kPaths), request.path) > 0;

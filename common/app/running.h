@@ -35,7 +35,7 @@ class Running {
   // then nothing has changed, and it was logged.
   std::string Load();
   // Answers HTTP; called by many threads.
-  HttpResponse Answer(const HttpRequest& request, Series series);
+  HttpResponse Answer(const HttpRequest& request, ServedSeries series);
   // Runs until SIGTERM or SIGINT, which the main thread has blocked. `listening` serve Answer.
   void Serve(const HttpServers& listening);
 
@@ -59,7 +59,7 @@ class Running {
   std::string OwnSeries(const Deadline& deadline, Format format);
   HttpResponse Metrics(const HttpRequest& request);
   HttpResponse UsualMetrics(const HttpRequest& request, bool with_own_series);
-  HttpResponse RouteOnUsualPort(const HttpRequest& request, Series series);
+  HttpResponse RouteOnUsualPort(const HttpRequest& request, ServedSeries series);
   HttpResponse AskReload(const HttpRequest& request);
   HttpResponse Route(const HttpRequest& request);
   HttpResponse StatusPage(const HttpRequest& request);

@@ -49,4 +49,6 @@ struct UsualExporter {
   // names the monitored server. So no request can make the exporter connect to a new address.
   std::string_view target_path = {};
   bool (*is_monitored)(std::string_view address) = nullptr;
+  // If it has a flag --config.file, too, these are the keys of that file. Such a file is ignored.
+  std::vector<std::string_view> config_keys = {};
 };
