@@ -22,7 +22,7 @@ groups:
           )
 
       - alert: BackupFailed
-        expr: "(backup:last_run_success and time() - timestamp(backup:last_run_success) < 90) == 0"
+        expr: "(backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0"
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -705,7 +705,7 @@ groups:
           label_replace(
             group by (namespace, env, environment, team, scope) (
               ha_cause_level_info{cause_alert="BackupNeedsAttention",exported_service=""}
-              and time() - timestamp(ha_cause_level_info) < 90
+              and present_over_time(ha_cause_level_info[89s])
             )
             or (
               group by (namespace, env, environment, team, scope) (
@@ -713,7 +713,7 @@ groups:
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   group by (namespace, env, environment, team, scope, cause_alert) (
                     ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
+                    and present_over_time(ha_cause_level_info[89s])
                   )
                   or label_replace(
                     label_replace(
@@ -727,7 +727,7 @@ groups:
               and on (namespace, env, environment, team, scope) (
                 group by (namespace, env, environment, team, scope, cause_alert) (
                   ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90
+                  and present_over_time(ha_cause_level_info[89s])
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
@@ -745,7 +745,7 @@ groups:
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"backup",cause_level!="note",cause_alert!~"BackupNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
+                and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) backup:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) backup:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
@@ -837,72 +837,79 @@ groups:
       - record: ha_active
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"backup"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_active{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"backup"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_level_info{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failovers_total{exported_service=~"backup"} and time() - timestamp(ha_failovers_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failovers_total{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"backup"} and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_seconds{exported_service=~"backup"} and time() - timestamp(ha_open_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_seconds{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rto_objective_seconds{exported_service=~"backup"} and time() - timestamp(ha_rto_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rto_objective_seconds{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_service_up
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_service_up{exported_service=~"backup"} and time() - timestamp(ha_service_up) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_service_up{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_unavailable_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_unavailable_seconds_total{exported_service=~"backup"}
-              and time() - timestamp(ha_unavailable_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_unavailable_seconds_total{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )

@@ -33,9 +33,9 @@ groups:
         expr: >-
           (
             ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-            and time() - timestamp(ha_service_up) < 90
+            and present_over_time(ha_service_up[89s])
           )
-          or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+          or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
 
       - record: month:counted_seconds
         expr: >-
@@ -116,11 +116,9 @@ groups:
           and (
             (
               ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-              and time() - timestamp(ha_service_up) < 90
+              and present_over_time(ha_service_up[89s])
             )
-            or (
-              ha_service_up{service=~"site|dns",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90
-            )
+            or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
           )
           unless on (namespace, env, environment, team, job, instance) (
             changes(sentinel_exporter_start_time_seconds[4m]) > 0
@@ -143,11 +141,11 @@ groups:
               and (
                 (
                   ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-                  and time() - timestamp(ha_service_up) < 90
+                  and present_over_time(ha_service_up[89s])
                 )
                 or (
                   ha_service_up{service=~"site|dns",scope="all",exported_service=""}
-                  and time() - timestamp(ha_service_up) < 90
+                  and present_over_time(ha_service_up[89s])
                 )
               )
             )
@@ -202,11 +200,11 @@ groups:
                 max by (namespace, env, environment, team, service, scope) (
                   (
                     ha_service_up{service=~"postgres|postgres_clients|redis",exported_service=""}
-                    and time() - timestamp(ha_service_up) < 90
+                    and present_over_time(ha_service_up[89s])
                   )
                   or (
                     ha_service_up{service=~"site|dns",scope="all",exported_service=""}
-                    and time() - timestamp(ha_service_up) < 90
+                    and present_over_time(ha_service_up[89s])
                   )
                 ) * 0
               ) + 60

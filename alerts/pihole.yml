@@ -13,7 +13,7 @@ groups:
       - record: pihole:service_up:fresh
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service="dns",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
           )
 
       # Pi-holes whose clients get no response, or only cached names. A state counts if every exporter that sees the Pi-hole
@@ -21,13 +21,10 @@ groups:
       - record: pihole:not_resolving
         expr: >-
           group by (namespace, env, environment, team, pihole) (
-            (
-              max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90)
-              == 0
-            )
+            max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
             or (
               min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="upstream_dead"} and time() - timestamp(pihole_state{state="upstream_dead"}) < 90
+                pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
               ) == 1
             )
           )
@@ -35,7 +32,7 @@ groups:
       - record: pihole:route_down
         expr: >-
           max by (namespace, env, environment, team, route) (
-            pihole_route_dns_up and time() - timestamp(pihole_route_dns_up) < 90
+            pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
           ) == 0
 
       # PiholeNobodyLooking reports one that is down beside others whose state is unknown.
@@ -43,21 +40,21 @@ groups:
         expr: >-
           (
             count by (namespace, env, environment, team) (
-              pihole:not_resolving and time() - timestamp(pihole:not_resolving) < 90
+              pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
             ) > 1
           )
           or (
             (
               count by (namespace, env, environment, team) (
-                pihole:not_resolving and time() - timestamp(pihole:not_resolving) < 90
+                pihole:not_resolving and present_over_time(pihole:not_resolving[89s])
               )
               == count by (namespace, env, environment, team) (
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90)
+                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
               )
             )
             unless max by (namespace, env, environment, team) (pihole_configured) > 1
           )
-          or count by (namespace, env, environment, team) (pihole:route_down and time() - timestamp(pihole:route_down) < 90)
+          or count by (namespace, env, environment, team) (pihole:route_down and present_over_time(pihole:route_down[89s]))
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -91,10 +88,10 @@ groups:
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeDown
         expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90) == 0
+          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
           unless on (namespace, env, environment, team, pihole) (
             min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="upstream_dead"} and time() - timestamp(pihole_state{state="upstream_dead"}) < 90
+              pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
             ) == 1
           )
         for: 90s
@@ -107,8 +104,8 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, state)
-            (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and time() -
-            timestamp(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) < 90) == 1" $labels.pihole
+            (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
+            present_over_time(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
             $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
             $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
@@ -132,11 +129,11 @@ groups:
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-            and time() - timestamp(ha_downtime_ratio) < 90
+            and present_over_time(ha_downtime_ratio[89s])
           )
           unless on (namespace, env, environment, team, service, scope) (
             ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-            and time() - timestamp(ha_downtime_ratio) < 90
+            and present_over_time(ha_downtime_ratio[89s])
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
@@ -146,12 +143,12 @@ groups:
           max by (namespace, env, environment, team, scope) (
             min by (namespace, env, environment, team, service, scope) (
               ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-              and time() - timestamp(ha_downtime_ratio) < 90
+              and present_over_time(ha_downtime_ratio[89s])
               and on (namespace, env, environment, team, job, instance, service, scope)
                 ha_cause_level_info{cause_alert="PiholesOftenDown",exported_service=""}
             )
             and on (namespace, env, environment, team, scope) (
-              (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90) > 0.12
+              (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.12
               or ALERTS{alertname="PiholesOftenDown",component="dns"}
             )
           )
@@ -192,12 +189,12 @@ groups:
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (pihole:failing_again and time() - timestamp(pihole:failing_again) < 90) > 0.025
+                (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
                 or ALERTS{alertname="ServiceFailsOften",component="dns"}
               )
             ),
@@ -237,7 +234,7 @@ groups:
       - alert: PiholeUpstreamDead
         expr: >-
           min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="upstream_dead"} and time() - timestamp(pihole_state{state="upstream_dead"}) < 90
+            pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
           ) == 1
         for: 2m
         keep_firing_for: 2m
@@ -267,7 +264,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, pihole, reason) (
-              pihole_degraded{reason!="client_rate_limited"} and time() - timestamp(pihole_degraded) < 90
+              pihole_degraded{reason!="client_rate_limited"} and present_over_time(pihole_degraded[89s])
             ) == 1
           )
           unless on (namespace, env, environment, team, pihole) pihole:not_resolving
@@ -319,12 +316,12 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, pihole) (
-              pihole_state{state="blocking_off"} and time() - timestamp(pihole_state) < 90
+              pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
             ) == 1
           )
           unless on (namespace, env, environment, team, pihole) label_replace(
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1,
             "pihole", "$1", "scope", "(.+)"
           )
@@ -395,11 +392,11 @@ groups:
         expr: >-
           group by (namespace, env, environment, team, scope) (
             ha_cause_level_info{service="dns",cause_level="defect",exported_service=""}
-            and time() - timestamp(ha_cause_level_info) < 90
+            and present_over_time(ha_cause_level_info[89s])
           )
           unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
             ha_cause_level_info{cause_alert="PiholeNobodyLooking",exported_service=""}
-            and time() - timestamp(ha_cause_level_info) < 90
+            and present_over_time(ha_cause_level_info[89s])
           )
 
       # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
@@ -410,17 +407,17 @@ groups:
               ha_look_interval_seconds{service="dns",exported_service=""}
             )
             unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
             )
             unless on (namespace, env, environment, team, scope) (
               label_replace(
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90),
+                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
                 "scope", "$1", "pihole", "(.+)"
               )
               or label_replace(
                 max by (namespace, env, environment, team) (
                   max by (namespace, env, environment, team, pihole) (
-                    pihole_dns_up and time() - timestamp(pihole_dns_up) < 90
+                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
                   )
                 ),
                 "scope", "all", "", ""
@@ -433,14 +430,14 @@ groups:
               ha_look_interval_seconds{service="dns_route",exported_service=""}
             )
             unless on (namespace, env, environment, team, scope) label_replace(
-              pihole_route_dns_up and time() - timestamp(pihole_route_dns_up) < 90,
+              pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s]),
               "scope", "$1", "route", "(.+)"
             )
             unless on (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns_route",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
             )
             and on (namespace, env, environment, team)
-              max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90)
+              max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
           )
         for: 90s
         keep_firing_for: 2m
@@ -730,7 +727,7 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (pihole:last_outage_low_seconds and time() - timestamp(pihole:last_outage_low_seconds) < 90)
+            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
@@ -763,7 +760,7 @@ groups:
 
       # The length of the current episode. Earlier ones are not added. Thresholds: pihole:step_seconds = 15.
       - record: pihole:none_resolves_seconds
-        expr: time() - (pihole:none_resolves_since and time() - timestamp(pihole:none_resolves_since) < 90) + 15
+        expr: time() - (pihole:none_resolves_since and present_over_time(pihole:none_resolves_since[89s])) + 15
 
       # Thresholds: pihole:event_window_seconds = 3600.
       - alert: PiholeRtoMissed
@@ -773,11 +770,11 @@ groups:
               (
                 min by (namespace, env, environment, team, service, scope) (
                   ha_open_outage_seconds{service="dns",scope="all",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="dns",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                    ha_service_up{service="dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
                   ) == 0
                 )
               )
@@ -786,7 +783,7 @@ groups:
               )
             )
             or (
-              (pihole:last_outage_low_seconds and time() - timestamp(pihole:last_outage_low_seconds) < 90)
+              (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
               )
@@ -832,24 +829,24 @@ groups:
           (
             (
               (
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90)
+                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
                 == 1
               )
               and on (namespace, env, environment, team, pihole) label_replace(
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="dns",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0,
                 "pihole", "$1", "scope", "(.+)"
               )
               unless on (namespace, env, environment, team, pihole) (
                 (
                   max by (namespace, env, environment, team, pihole) (
-                    pihole_state{state="blocking_off"} and time() - timestamp(pihole_state) < 90
+                    pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
                   ) == 1
                 )
                 or (
                   min by (namespace, env, environment, team, pihole, state) (
-                    pihole_state{state="upstream_dead"} and time() - timestamp(pihole_state{state="upstream_dead"}) < 90
+                    pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
                   ) == 1
                 )
               )
@@ -857,19 +854,19 @@ groups:
             or label_replace(
               (
                 max by (namespace, env, environment, team, route) (
-                  pihole_route_dns_up and time() - timestamp(pihole_route_dns_up) < 90
+                  pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s])
                 ) == 1
               )
               and on (namespace, env, environment, team, route) label_replace(
                 max by (namespace, env, environment, team, scope) (
-                  ha_service_up{service="dns_route",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0,
                 "route", "$1", "scope", "(.+)"
               )
               unless on (namespace, env, environment, team) (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{scope!="all",service="dns",exported_service=""}
-                  and time() - timestamp(ha_service_up{scope!="all",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{scope!="all",exported_service=""}[89s])
                 ) == 0
               ),
               "pihole", "$1", "route", "(.+)"
@@ -877,7 +874,7 @@ groups:
             or (
               max by (namespace, env, environment, team, pihole) (
                 min by (namespace, env, environment, team, pihole, state) (
-                  pihole_state{state="filtering_broken"} and time() - timestamp(pihole_state{state="filtering_broken"}) < 90
+                  pihole_state{state="filtering_broken"} and present_over_time(pihole_state{state="filtering_broken"}[89s])
                 )
               ) == 1
             )
@@ -916,7 +913,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="api_dead_dns_alive"} and time() - timestamp(pihole_state{state="api_dead_dns_alive"}) < 90
+              pihole_state{state="api_dead_dns_alive"} and present_over_time(pihole_state{state="api_dead_dns_alive"}[89s])
             ) == 1
           )
           or (
@@ -927,7 +924,7 @@ groups:
             )
             and on (namespace, env, environment, team, pihole) (
               min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="ok"} and time() - timestamp(pihole_state{state="ok"}) < 90
+                pihole_state{state="ok"} and present_over_time(pihole_state{state="ok"}[89s])
               ) == 1
             )
           )
@@ -961,7 +958,7 @@ groups:
       - alert: PiholeApiDenied
         expr: >-
           min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="api_denied"} and time() - timestamp(pihole_state{state="api_denied"}) < 90
+            pihole_state{state="api_denied"} and present_over_time(pihole_state{state="api_denied"}[89s])
           ) == 1
         for: 15m
         keep_firing_for: 2m
@@ -1118,10 +1115,10 @@ groups:
 
       - alert: PiholeBlockingUnknown
         expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_dns_up and time() - timestamp(pihole_dns_up) < 90) == 1
+          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 1
           unless on (namespace, env, environment, team, pihole) label_replace(
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
             ),
             "pihole", "$1", "scope", "(.+)"
           )
@@ -1219,7 +1216,7 @@ groups:
           label_replace(
             group by (namespace, env, environment, team, scope) (
               ha_cause_level_info{cause_alert="PiholeNeedsAttention",exported_service=""}
-              and time() - timestamp(ha_cause_level_info) < 90
+              and present_over_time(ha_cause_level_info[89s])
             )
             or (
               group by (namespace, env, environment, team, scope) (
@@ -1229,7 +1226,7 @@ groups:
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   group by (namespace, env, environment, team, scope, cause_alert) (
                     ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
+                    and present_over_time(ha_cause_level_info[89s])
                   )
                   or label_replace(
                     label_replace(
@@ -1243,7 +1240,7 @@ groups:
               and on (namespace, env, environment, team, scope) (
                 group by (namespace, env, environment, team, scope, cause_alert) (
                   ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90
+                  and present_over_time(ha_cause_level_info[89s])
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
@@ -1262,7 +1259,7 @@ groups:
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",cause_alert!~"PiholeNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
+                and present_over_time(ha_cause_level_info[89s])
                 unless (
                   ha_cause_level_info{service="dns_route",exported_service=""}
                   and on (namespace, env, environment, team, cause_alert) pihole:active_alerts
@@ -1357,136 +1354,139 @@ groups:
       - record: ha_active
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_active{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_info{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_cause_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_info{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_level_info{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_downtime_ratio
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_downtime_ratio{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_downtime_ratio) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_downtime_ratio{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failovers_total{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_failovers_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failovers_total{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_open_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rto_objective_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_rto_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rto_objective_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_service_up
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_service_up{exported_service=~"dns|dns_route|dns_redundancy"} and time() - timestamp(ha_service_up) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_service_up{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_since_last_failure_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_since_last_failure_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_unavailable_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_unavailable_seconds_total{exported_service=~"dns|dns_route|dns_redundancy"}
-              and time() - timestamp(ha_unavailable_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_unavailable_seconds_total{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )

@@ -18,9 +18,9 @@ groups:
         expr: >-
           (
             timestamp(ha_service_up{service=~"postgres.*",exported_service=""})
-            - (postgres:seen_down_since:old_exporters and time() - timestamp(postgres:seen_down_since:old_exporters) < 90)
+            - (postgres:seen_down_since:old_exporters and present_over_time(postgres:seen_down_since:old_exporters[89s]))
           )
-          and (ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+          and (ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s]))
 
       # The time that an automatic failover needs: the configured failover_time, or the time for Patroni's lock to expire and
       # its loop to notice. Without either, only the margin remains. A shorter objective takes precedence. Thresholds:
@@ -62,7 +62,7 @@ groups:
                 )
                 - max by (namespace, env, environment, team, scope) (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
               ) >= 0
             )
@@ -86,16 +86,16 @@ groups:
       - record: postgres:site_up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
             unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           or max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
           )
 
@@ -110,25 +110,25 @@ groups:
             * group by (namespace, env, environment, team, scope) (
               (
                 group by (namespace, env, environment, team, scope, target_site) (
-                  label_replace(
+                  label_join(
                     ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and time() - timestamp(ha_cause_info) < 90,
-                    "target_site", "$1", "who", "(.+)"
+                    and present_over_time(ha_cause_info[89s]),
+                    "target_site", "", "who"
                   )
                 )
                 and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
                 unless on (namespace, env, environment, team, target_site) (
-                  (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 0
+                  (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
                 )
               )
               or (
                 (
                   (
                     group by (namespace, env, environment, team, scope, target_site) (
-                      label_replace(
+                      label_join(
                         ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                        and time() - timestamp(ha_cause_info) < 90,
-                        "target_site", "$1", "who", "(.+)"
+                        and present_over_time(ha_cause_info[89s]),
+                        "target_site", "", "who"
                       )
                     )
                     and on (namespace, env, environment, team, scope) (
@@ -140,9 +140,9 @@ groups:
                       (
                         (
                           group by (namespace, env, environment, team, target_site) (
-                            site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                            site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                             or (
-                              site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                               and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                             )
                           )
@@ -151,22 +151,22 @@ groups:
                           )
                           unless on (namespace, env, environment, team, target_site) (
                             (
-                              site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                              and time() - timestamp(site_check_failure_info) < 90
+                              site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                              and present_over_time(site_check_failure_info[89s])
                             )
                             or (
                               max by (namespace, env, environment, team, job, instance, target_site) (
-                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                                and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                                site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                and present_over_time(site_check_last_success_timestamp_seconds[89s])
                               )
                               unless (
                                 max by (namespace, env, environment, team, job, instance, target_site) (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
                                 )
                                 <= max by (namespace, env, environment, team, job, instance, target_site) (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                                   and on (namespace, env, environment, team, job, instance, target_site, check)
-                                    site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                                    site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                                 )
                               )
                             )
@@ -178,13 +178,14 @@ groups:
                           )
                           and on (namespace, env, environment, team, target_site)
                             group by (namespace, env, environment, team, scope, target_site) (
-                              label_replace(
+                              label_join(
                                 ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                                and time() - timestamp(ha_cause_info) < 90,
-                                "target_site", "$1", "who", "(.+)"
+                                and present_over_time(ha_cause_info[89s]),
+                                "target_site", "", "who"
                               )
                             )
-                          unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                          unless on (namespace, env, environment, team, target_site)
+                            site_check_up{check!="public",check!="provider"}
                         )
                       )
                       unless on (namespace, env, environment, team, target_site) (
@@ -192,27 +193,27 @@ groups:
                           (
                             (
                               postgres_ha_member_state{state=~"primary|read_only|standby"}
-                              and time() - timestamp(postgres_ha_member_state) < 90
+                              and present_over_time(postgres_ha_member_state[89s])
                             ) == 1
                           )
-                          or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                          or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
                           or (
                             redis_sentinel_node_site_info
                             and on (namespace, env, environment, team, master_name, node) (
-                              (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                              (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                             )
                           )
                         )
-                        or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+                        or (site_observer_info and present_over_time(site_observer_info[89s]))
                       )
                     )
                   )
                   or (
                     group by (namespace, env, environment, team, scope, target_site) (
-                      label_replace(
+                      label_join(
                         ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                        and time() - timestamp(ha_cause_info) < 90,
-                        "target_site", "$1", "who", "(.+)"
+                        and present_over_time(ha_cause_info[89s]),
+                        "target_site", "", "who"
                       )
                     )
                     and on (namespace, env, environment, team, scope) (
@@ -227,22 +228,23 @@ groups:
                         )
                         and on (namespace, env, environment, team, target_site)
                           group by (namespace, env, environment, team, scope, target_site) (
-                            label_replace(
+                            label_join(
                               ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                              and time() - timestamp(ha_cause_info) < 90,
-                              "target_site", "$1", "who", "(.+)"
+                              and present_over_time(ha_cause_info[89s]),
+                              "target_site", "", "who"
                             )
                           )
-                        unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                        unless on (namespace, env, environment, team, target_site)
+                          site_check_up{check!="public",check!="provider"}
                       )
                       or (
                         (
                           (
                             group by (namespace, env, environment, team, scope, target_site) (
-                              label_replace(
+                              label_join(
                                 ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                                and time() - timestamp(ha_cause_info) < 90,
-                                "target_site", "$1", "who", "(.+)"
+                                and present_over_time(ha_cause_info[89s]),
+                                "target_site", "", "who"
                               )
                             )
                             * on (namespace, env, environment, team, scope) group_left ()
@@ -261,24 +263,24 @@ groups:
                             max by (namespace, env, environment, team, target_site) (
                               (
                                 (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                                   - on (namespace, env, environment, team, job, instance) group_left ()
                                     max by (namespace, env, environment, team, job, instance) (
                                       sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                                     )
                                 )
-                                or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                or site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                               ) - 2
                             )
                         )
                         unless on (namespace, env, environment, team, target_site)
-                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                          site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
                       )
                     )
                   )
                 )
                 and on (namespace, env, environment, team, target_site) (
-                  (postgres:site_up:fresh and time() - timestamp(postgres:site_up:fresh) < 90) == 1
+                  (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 1
                 )
               )
             )
@@ -288,10 +290,10 @@ groups:
             and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
             unless on (namespace, env, environment, team, scope)
               group by (namespace, env, environment, team, scope, target_site) (
-                label_replace(
+                label_join(
                   ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                  and time() - timestamp(ha_cause_info) < 90,
-                  "target_site", "$1", "who", "(.+)"
+                  and present_over_time(ha_cause_info[89s]),
+                  "target_site", "", "who"
                 )
               )
           )
@@ -304,29 +306,29 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres"}
-                  and time() - timestamp(postgres:outage_seconds:old_exporters) < 90
+                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
                 )
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                 ) == 0
               )
             )
             > on (namespace, env, environment, team, scope) group_left () (
-              postgres:promotion_patience_seconds and time() - timestamp(postgres:promotion_patience_seconds) < 90
+              postgres:promotion_patience_seconds and present_over_time(postgres:promotion_patience_seconds[89s])
             )
           )
           unless on (namespace, env, environment, team, scope) (
-            (postgres:planned_outage and time() - timestamp(postgres:planned_outage) < 90) >= time()
+            (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
           )
           unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and time() - timestamp(postgres:behind_link) < 90
+            postgres:behind_link and present_over_time(postgres:behind_link[89s])
           )
         keep_firing_for: 2m
         labels:
@@ -388,17 +390,17 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres"}
-                  and time() - timestamp(postgres:outage_seconds:old_exporters) < 90
+                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
                 )
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                 ) == 0
               )
             ) > 15
@@ -408,12 +410,12 @@ groups:
           unless on (namespace, env, environment, team, scope)
             ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
           unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and time() - timestamp(postgres:behind_link) < 90
+            postgres:behind_link and present_over_time(postgres:behind_link[89s])
           )
           unless on (namespace, env, environment, team, scope) (
-            (postgres:planned_outage and time() - timestamp(postgres:planned_outage) < 90) >= time()
+            (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
             unless on (namespace, env, environment, team, scope) label_replace(
-              ALERTS{alertname="SiteLost"} and time() - timestamp(ALERTS) < 90,
+              ALERTS{alertname="SiteLost"} and present_over_time(ALERTS[89s]),
               "scope", "$1", "pg_cluster", "(.+)"
             )
           )
@@ -532,25 +534,25 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds{service="postgres_rw",exported_service=""}) < 90
+                  and present_over_time(ha_open_outage_seconds{service="postgres_rw",exported_service=""}[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres_rw"}
-                  and time() - timestamp(postgres:outage_seconds:old_exporters) < 90
+                  and present_over_time(postgres:outage_seconds:old_exporters[89s])
                 )
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres_rw",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres_rw",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres_rw",exported_service=""}[89s])
                 ) == 0
               )
-              and (postgres:routes_at_fault{service="postgres_rw"} and time() - timestamp(postgres:routes_at_fault) < 90)
+              and (postgres:routes_at_fault{service="postgres_rw"} and present_over_time(postgres:routes_at_fault[89s]))
             ) > 30
           )
           unless on (namespace, env, environment, team, scope) (
             postgres:write_route_wrong_role_seconds:increase3m
-            and time() - timestamp(postgres:write_route_wrong_role_seconds:increase3m) < 90
+            and present_over_time(postgres:write_route_wrong_role_seconds:increase3m[89s])
           )
         keep_firing_for: 2m
         labels:
@@ -589,32 +591,32 @@ groups:
                 min by (namespace, env, environment, team, service, scope) (
                   (
                     ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                    and time() - timestamp(ha_open_outage_seconds{service="postgres_rw",exported_service=""}) < 90
+                    and present_over_time(ha_open_outage_seconds{service="postgres_rw",exported_service=""}[89s])
                   )
                   or (
                     postgres:outage_seconds:old_exporters{service="postgres_rw"}
-                    and time() - timestamp(postgres:outage_seconds:old_exporters) < 90
+                    and present_over_time(postgres:outage_seconds:old_exporters[89s])
                   )
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
                     ha_service_up{service="postgres_rw",exported_service=""}
-                    and time() - timestamp(ha_service_up{service="postgres_rw",exported_service=""}) < 90
+                    and present_over_time(ha_service_up{service="postgres_rw",exported_service=""}[89s])
                   ) == 0
                 )
-                and (postgres:routes_at_fault{service="postgres_rw"} and time() - timestamp(postgres:routes_at_fault) < 90)
+                and (postgres:routes_at_fault{service="postgres_rw"} and present_over_time(postgres:routes_at_fault[89s]))
               ) > 30
             )
             or (
               (
                 postgres:write_route_flapping_seconds:increase3m
-                and time() - timestamp(postgres:write_route_flapping_seconds:increase3m) < 90
+                and present_over_time(postgres:write_route_flapping_seconds:increase3m[89s])
               ) >= 60
             )
           )
           and on (namespace, env, environment, team, scope) (
             postgres:write_route_wrong_role_seconds:increase3m
-            and time() - timestamp(postgres:write_route_wrong_role_seconds:increase3m) < 90
+            and present_over_time(postgres:write_route_wrong_role_seconds:increase3m[89s])
           )
         keep_firing_for: 2m
         labels:
@@ -642,20 +644,20 @@ groups:
           min by (namespace, env, environment, team, service, scope) (
             (
               ha_open_outage_seconds{service="postgres_ro",exported_service=""}
-              and time() - timestamp(ha_open_outage_seconds{service="postgres_ro",exported_service=""}) < 90
+              and present_over_time(ha_open_outage_seconds{service="postgres_ro",exported_service=""}[89s])
             )
             or (
               postgres:outage_seconds:old_exporters{service="postgres_ro"}
-              and time() - timestamp(postgres:outage_seconds:old_exporters) < 90
+              and present_over_time(postgres:outage_seconds:old_exporters[89s])
             )
           )
           and (
             max by (namespace, env, environment, team, service, scope) (
               ha_service_up{service="postgres_ro",exported_service=""}
-              and time() - timestamp(ha_service_up{service="postgres_ro",exported_service=""}) < 90
+              and present_over_time(ha_service_up{service="postgres_ro",exported_service=""}[89s])
             ) == 0
           )
-          and (postgres:routes_at_fault{service="postgres_ro"} and time() - timestamp(postgres:routes_at_fault) < 90)
+          and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -774,7 +776,7 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
+            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
@@ -795,11 +797,11 @@ groups:
               (
                 min by (namespace, env, environment, team, service, scope) (
                   ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                    ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
                   ) == 0
                 )
               )
@@ -808,7 +810,7 @@ groups:
               )
             )
             or (
-              (postgres:last_outage_low_seconds and time() - timestamp(postgres:last_outage_low_seconds) < 90)
+              (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
               )
@@ -850,7 +852,7 @@ groups:
           label_replace(
             (
               max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_writable_members and time() - timestamp(postgres_ha_writable_members) < 90
+                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
               ) <= 1
             )
             unless (
@@ -892,7 +894,7 @@ groups:
             )
           )
           unless on (namespace, env, environment, team, scope) (
-            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
+            postgres:one_leader and present_over_time(postgres:one_leader[89s])
           )
         keep_firing_for: 2m
         labels:
@@ -950,7 +952,7 @@ groups:
             )
           )
           and on (namespace, env, environment, team, scope) (
-            postgres:one_leader and time() - timestamp(postgres:one_leader) < 90
+            postgres:one_leader and present_over_time(postgres:one_leader[89s])
           )
         keep_firing_for: 2m
         labels:
@@ -978,10 +980,10 @@ groups:
       - record: postgres:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
           )
           unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
@@ -991,12 +993,12 @@ groups:
           label_replace(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="PostgresOftenDown",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90) > 0.12
+                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.12
                 or ALERTS{alertname="PostgresOftenDown",component="postgres"}
               )
             ),
@@ -1035,12 +1037,12 @@ groups:
           label_replace(
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and time() - timestamp(postgres:failing_again) < 90) > 0.025
+                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.025
                 or ALERTS{alertname="ServiceFailsOften",component="postgres"}
               )
             ),
@@ -1078,7 +1080,7 @@ groups:
       - alert: PostgresClientsBlocked
         expr: >-
           max by (namespace, env, environment, team, pg_cluster) (
-            postgres_ha_clients_blocked_seconds and time() - timestamp(postgres_ha_clients_blocked_seconds) < 90
+            postgres_ha_clients_blocked_seconds and present_over_time(postgres_ha_clients_blocked_seconds[89s])
           ) >= 60
         keep_firing_for: 2m
         labels:
@@ -1119,7 +1121,7 @@ groups:
       - record: postgres:service_up:fresh
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
           )
 
       # An exporter that cannot reach a member overestimates its lag, so an exporter that reaches it takes precedence. A
@@ -1128,12 +1130,12 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_replication_lag_seconds and time() - timestamp(postgres_ha_replication_lag_seconds) < 90
+              postgres_ha_replication_lag_seconds and present_over_time(postgres_ha_replication_lag_seconds[89s])
               and postgres_ha_member_up == 1
             )
             or (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_replication_lag_seconds and time() - timestamp(postgres_ha_replication_lag_seconds) < 90
+                postgres_ha_replication_lag_seconds and present_over_time(postgres_ha_replication_lag_seconds[89s])
               )
               unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
                 postgres_ha_replication_receiver_streaming == 1
@@ -1142,7 +1144,7 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
             ) == 1
           )
 
@@ -1156,7 +1158,7 @@ groups:
             ) == 0
           )
           and on (namespace, env, environment, team, pg_cluster, target_site) (
-            (postgres:replication_lag_seconds:fresh and time() - timestamp(postgres:replication_lag_seconds:fresh) < 90)
+            (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
             <= on (namespace, env, environment, team, pg_cluster) group_left ()
               min by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
@@ -1206,10 +1208,10 @@ groups:
           group by (namespace, env, environment, team, pg_cluster) (
             label_replace(
               group by (namespace, env, environment, team, scope, target_site) (
-                label_replace(
+                label_join(
                   ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                  and time() - timestamp(ha_cause_info) < 90,
-                  "target_site", "$1", "who", "(.+)"
+                  and present_over_time(ha_cause_info[89s]),
+                  "target_site", "", "who"
                 )
               ),
               "pg_cluster", "$1", "scope", "(.+)"
@@ -1220,7 +1222,7 @@ groups:
               label_replace(
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                 ),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
@@ -1231,7 +1233,7 @@ groups:
       - record: postgres:delayed_on_purpose
         expr: >-
           (
-            (postgres:replication_lag_seconds:fresh and time() - timestamp(postgres:replication_lag_seconds:fresh) < 90)
+            (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
             - (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_replay_delay_seconds)
               > 0
@@ -1244,7 +1246,7 @@ groups:
       - alert: PostgresReplicationLag
         expr: >-
           (
-            (postgres:replication_lag_seconds:fresh and time() - timestamp(postgres:replication_lag_seconds:fresh) < 90)
+            (postgres:replication_lag_seconds:fresh and present_over_time(postgres:replication_lag_seconds:fresh[89s]))
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
@@ -1306,7 +1308,7 @@ groups:
           count by (namespace, env, environment, team, pg_cluster, target_site) (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
               ) == 1
             )
             unless (
@@ -1347,18 +1349,18 @@ groups:
       - record: postgres:sites_without_standby
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 0
-          and (postgres:healthy_members:count and time() - timestamp(postgres:healthy_members:count) < 90) == 0
+          and (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s])) == 0
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
               ) == 0
             )
             and on (namespace, env, environment, team, pg_cluster, member)
               label_replace(postgres_ha_replication_sender_state{state="streaming"} == 1, "member", "$1", "standby", "(.+)")
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            (postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90) == 0
+            (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
             and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
               label_replace(
                 ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
@@ -1405,11 +1407,11 @@ groups:
           (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site) (
-                postgres_ha_patroni_failover_candidates and time() - timestamp(postgres_ha_patroni_failover_candidates) < 90
+                postgres_ha_patroni_failover_candidates and present_over_time(postgres_ha_patroni_failover_candidates[89s])
               )
               and on (namespace, env, environment, team, pg_cluster, target_site) (
                 max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_writable and time() - timestamp(postgres_ha_member_writable) < 90
+                  postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
                 ) == 1
               )
               and (
@@ -1434,7 +1436,7 @@ groups:
               1,
               (
                 postgres:failed_machine:postgres_no_failover_candidate
-                and time() - timestamp(postgres:failed_machine:postgres_no_failover_candidate) < 90
+                and present_over_time(postgres:failed_machine:postgres_no_failover_candidate[89s])
               )
               or on (namespace, env, environment, team, pg_cluster)
                 group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
@@ -1495,7 +1497,7 @@ groups:
               (
                 (
                   max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                  - (postgres:healthy_members:count and time() - timestamp(postgres:healthy_members:count) < 90)
+                  - (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s]))
                 ) > 0
               )
               and on (namespace, env, environment, team, pg_cluster) (
@@ -1503,7 +1505,7 @@ groups:
                   label_replace(
                     max by (namespace, env, environment, team, service, scope) (
                       ha_service_up{service="postgres",exported_service=""}
-                      and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                      and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                     ),
                     "pg_cluster", "$1", "scope", "(.+)"
                   )
@@ -1514,11 +1516,11 @@ groups:
                 (
                   max by (namespace, env, environment, team, pg_cluster, target_site) (
                     postgres_ha_patroni_failover_candidates
-                    and time() - timestamp(postgres_ha_patroni_failover_candidates) < 90
+                    and present_over_time(postgres_ha_patroni_failover_candidates[89s])
                   )
                   and on (namespace, env, environment, team, pg_cluster, target_site) (
                     max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                      postgres_ha_member_writable and time() - timestamp(postgres_ha_member_writable) < 90
+                      postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
                     ) == 1
                   )
                   and (
@@ -1533,7 +1535,7 @@ groups:
                           )
                         )
                         unless on (namespace, env, environment, team, pg_cluster) (
-                          postgres:sites_without_standby and time() - timestamp(postgres:sites_without_standby) < 90
+                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
                         )
                       )
                     )
@@ -1546,7 +1548,7 @@ groups:
                 1,
                 (
                   postgres:failed_machine:postgres_standby_missing
-                  and time() - timestamp(postgres:failed_machine:postgres_standby_missing) < 90
+                  and present_over_time(postgres:failed_machine:postgres_standby_missing[89s])
                 )
                 or on (namespace, env, environment, team, pg_cluster)
                   group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
@@ -1586,13 +1588,13 @@ groups:
 
       - alert: PostgresSiteWithoutStandby
         expr: >-
-          postgres:sites_without_standby and time() - timestamp(postgres:sites_without_standby) < 90
+          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
           and on (namespace, env, environment, team, pg_cluster) (
             max by (namespace, env, environment, team, pg_cluster) (
               label_replace(
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                 ),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
@@ -1603,7 +1605,7 @@ groups:
               label_replace(
                 label_replace(
                   ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
-                  and time() - timestamp(ha_cause_info) < 90,
+                  and present_over_time(ha_cause_info[89s]),
                   "pg_cluster", "$1", "scope", "(.+)"
                 ),
                 "target_site", "$1", "who", "site (.+)"
@@ -1611,7 +1613,7 @@ groups:
             )
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
               )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
@@ -1655,7 +1657,7 @@ groups:
         expr: >-
           min by (namespace, env, environment, team, pg_cluster, target_site) (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_prospective_loss_seconds and time() - timestamp(postgres_ha_prospective_loss_seconds) < 90
+              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
               and postgres_ha_member_up == 1
             )
             or (
@@ -1667,14 +1669,14 @@ groups:
               )
             )
             or max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_prospective_loss_seconds and time() - timestamp(postgres_ha_prospective_loss_seconds) < 90
+              postgres_ha_prospective_loss_seconds and present_over_time(postgres_ha_prospective_loss_seconds[89s])
             )
           )
 
       - record: postgres:sites_with_unknown_loss
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
-            (postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90) == 0
+            (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
             and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
               label_replace(
                 ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
@@ -1696,7 +1698,7 @@ groups:
           (
             (
               postgres:site_prospective_loss_seconds:fresh
-              and time() - timestamp(postgres:site_prospective_loss_seconds:fresh) < 90
+              and present_over_time(postgres:site_prospective_loss_seconds:fresh[89s])
             )
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (
@@ -1748,7 +1750,7 @@ groups:
       - alert: PostgresMemberDiverged
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_member_ahead_bytes and time() - timestamp(postgres_ha_member_ahead_bytes) < 90
+            postgres_ha_member_ahead_bytes and present_over_time(postgres_ha_member_ahead_bytes[89s])
             and postgres_ha_member_diverged == 1
           )
         for: 90s
@@ -1776,7 +1778,7 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_canary_up and time() - timestamp(postgres_ha_canary_up) < 90
+              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
             ) == 0
           )
           and on (namespace, env, environment, team, pg_cluster, member) label_replace(
@@ -1820,7 +1822,7 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
             ) == 1
           )
           and on (namespace, env, environment, team, pg_cluster) (
@@ -1828,7 +1830,7 @@ groups:
               label_replace(
                 max by (namespace, env, environment, team, service, scope) (
                   ha_service_up{service="postgres",exported_service=""}
-                  and time() - timestamp(ha_service_up{service="postgres",exported_service=""}) < 90
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
                 ),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
@@ -1872,12 +1874,12 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_canary_up and time() - timestamp(postgres_ha_canary_up) < 90
+              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
             ) == 0
           )
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
             ) == 1
           )
           unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
@@ -1926,7 +1928,7 @@ groups:
       # If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is broken.
       - alert: PostgresDcsWithoutQuorum
         expr: >-
-          (postgres:etcd_healthy:count and time() - timestamp(postgres:etcd_healthy:count) < 90) == 0
+          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
           unless (
             max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_up) == 0
             and (
@@ -1978,7 +1980,7 @@ groups:
 
       - alert: PostgresDcsAlarm
         expr: >-
-          (postgres:etcd_healthy:count and time() - timestamp(postgres:etcd_healthy:count) < 90) == 0
+          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
           and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
@@ -2046,7 +2048,7 @@ groups:
       - alert: PostgresHaproxyMismatch
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, haproxy, proxy, server, member) (
-            postgres_ha_haproxy_routing_mismatch and time() - timestamp(postgres_ha_haproxy_routing_mismatch) < 90
+            postgres_ha_haproxy_routing_mismatch and present_over_time(postgres_ha_haproxy_routing_mismatch[89s])
           ) == 1
         for: 90s
         keep_firing_for: 2m
@@ -2142,7 +2144,7 @@ groups:
           and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_archiver_enabled == 1
           and (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_writable and time() - timestamp(postgres_ha_member_writable) < 90
+              postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
             ) == 1
           )
         for: 5m
@@ -2174,14 +2176,14 @@ groups:
             ha_look_interval_seconds{service=~"postgres|postgres_r.",exported_service=""}
           )
           unless max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
           )
           unless on (namespace, env, environment, team, service, scope) label_replace(
             label_replace(
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_leader_elsewhere) == 1
               and on (namespace, env, environment, team, pg_cluster) (
                 max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                  postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
                 ) == 1
               ),
               "scope", "$1", "pg_cluster", "(.+)"
@@ -2212,21 +2214,21 @@ groups:
       - alert: PostgresNobodyLooking
         expr: >-
           max by (namespace, env, environment, team, scope) (
-            postgres:without_verdict and time() - timestamp(postgres:without_verdict) < 90
+            postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
           )
           unless on (namespace, env, environment, team, scope) (
             group by (namespace, env, environment, team, scope, target_site) (
-              label_replace(
+              label_join(
                 ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                and time() - timestamp(ha_cause_info) < 90,
-                "target_site", "$1", "who", "(.+)"
+                and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
               )
             )
             and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
           )
           unless on (namespace, env, environment, team, scope) (
             ha_cause_level_info{service="postgres",cause="role_gone",exported_service=""}
-            and time() - timestamp(ha_cause_level_info) < 90
+            and present_over_time(ha_cause_level_info[89s])
           )
         for: 90s
         keep_firing_for: 2m
@@ -2266,7 +2268,7 @@ groups:
             label_replace(
               label_replace(
                 ha_cause_info{service="postgres",cause="site_not_monitored",exported_service=""}
-                and time() - timestamp(ha_cause_info) < 90,
+                and present_over_time(ha_cause_info[89s]),
                 "pg_cluster", "$1", "scope", "(.+)"
               ),
               "target_site", "$1", "who", "site (.+)"
@@ -2655,7 +2657,7 @@ groups:
 
       # Thresholds: postgres:repeated_crashes = 3.
       - alert: PostgresLeaderCrashing
-        expr: "(postgres:crashes:increase1h and time() - timestamp(postgres:crashes:increase1h) < 90) >= 3"
+        expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
         keep_firing_for: 2m
         labels:
           severity: warning
@@ -2817,7 +2819,7 @@ groups:
 
       - record: postgres:lost_seconds:missed
         expr: >-
-          (postgres:lost_seconds:max1h and time() - timestamp(postgres:lost_seconds:max1h) < 90)
+          (postgres:lost_seconds:max1h and present_over_time(postgres:lost_seconds:max1h[89s]))
           > on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (
               label_replace(
@@ -2830,14 +2832,14 @@ groups:
       # loss. Its amount is unknown, so the value is 0.
       - alert: PostgresDataLost
         expr: >-
-          (postgres:lost_bytes:max1h{kind!="timeline_regression"} and time() - timestamp(postgres:lost_bytes:max1h) < 90) > 0
+          (postgres:lost_bytes:max1h{kind!="timeline_regression"} and present_over_time(postgres:lost_bytes:max1h[89s])) > 0
           or (
             0
             * group by (namespace, env, environment, team, pg_cluster, kind) (
               label_replace(
                 label_replace(
                   ha_cause_level_info{service="postgres",cause_alert="PostgresDataLost",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90,
+                  and present_over_time(ha_cause_level_info[89s]),
                   "pg_cluster", "$1", "scope", "(.+)"
                 ),
                 "kind", "$1", "cause", "(.+)"
@@ -2940,7 +2942,7 @@ groups:
             (
               (
                 ha_without{service="postgres",after=~"by_hand|down",exported_service=""}
-                and time() - timestamp(ha_without) < 90
+                and present_over_time(ha_without[89s])
               )
               * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
                 topk by (namespace, env, environment, team, job, instance, service, scope) (
@@ -2953,25 +2955,25 @@ groups:
                 )
             )
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (postgres:survivable_timestamp_seconds and time() - timestamp(postgres:survivable_timestamp_seconds) < 90)
+              (postgres:survivable_timestamp_seconds and present_over_time(postgres:survivable_timestamp_seconds[89s]))
               < time() - 90
             )
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (postgres:survivable_timestamp_seconds and time() - timestamp(postgres:survivable_timestamp_seconds) < 90)
+              (postgres:survivable_timestamp_seconds and present_over_time(postgres:survivable_timestamp_seconds[89s]))
               > time() - 86400
             )
           )
           or (
             group by (namespace, env, environment, team, service, scope, by, gone) (
               ha_without{service="postgres",by="part",after=~"by_hand|down",exported_service=""}
-              and time() - timestamp(ha_without) < 90
+              and present_over_time(ha_without[89s])
             )
             and on (namespace, env, environment, team, service, scope)
               ha_difference_info{service="postgres",effect="breaking",exported_service=""}
             and on (namespace, env, environment, team, service, scope, gone)
               label_replace(ha_active{service="postgres",exported_service=""} == 1, "gone", "$1", "holder", "(.+)")
             unless on (namespace, env, environment, team, service, scope, by, gone) (
-              (postgres:survivable_timestamp_seconds and time() - timestamp(postgres:survivable_timestamp_seconds) < 90)
+              (postgres:survivable_timestamp_seconds and present_over_time(postgres:survivable_timestamp_seconds[89s]))
               >= time() - 90
             )
           )
@@ -2982,7 +2984,7 @@ groups:
           count by (namespace, env, environment, team, service, scope) (postgres:new_weakness:fresh)
           and (
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service=~"postgres.*",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1
           )
         for: 5m
@@ -3400,7 +3402,7 @@ groups:
               unless on (namespace, env, environment, team, collector, target) label_replace(
                 label_join(
                   max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+                    postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
                   ) == 0,
                   "target", "/", "pg_cluster", "member"
                 ),
@@ -3472,7 +3474,7 @@ groups:
               (
                 group by (namespace, env, environment, team, scope) (
                   ha_cause_level_info{cause_alert="PostgresNeedsAttention",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90
+                  and present_over_time(ha_cause_level_info[89s])
                 )
                 or (
                   group by (namespace, env, environment, team, scope) (
@@ -3480,7 +3482,7 @@ groups:
                     unless on (namespace, env, environment, team, scope, cause_alert) (
                       group by (namespace, env, environment, team, scope, cause_alert) (
                         ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
-                        and time() - timestamp(ha_cause_level_info) < 90
+                        and present_over_time(ha_cause_level_info[89s])
                       )
                       or label_replace(
                         label_replace(
@@ -3494,7 +3496,7 @@ groups:
                   and on (namespace, env, environment, team, scope) (
                     group by (namespace, env, environment, team, scope, cause_alert) (
                       ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
-                      and time() - timestamp(ha_cause_level_info) < 90
+                      and present_over_time(ha_cause_level_info[89s])
                     )
                     unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
@@ -3524,7 +3526,7 @@ groups:
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"postgres.*",cause_level!="note",cause_alert!~"PostgresNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
+                and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) postgres:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) postgres:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
@@ -3611,7 +3613,7 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and time() - timestamp(postgres_ha_member_up) < 90
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
             ) == 1
           )
           unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
@@ -3654,151 +3656,160 @@ groups:
       - record: ha_cause_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_info{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"postgres.*"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_level_info{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_downtime_ratio
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_downtime_ratio{exported_service=~"postgres.*"} and time() - timestamp(ha_downtime_ratio) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_downtime_ratio{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_open_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_outages_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_outages_total{exported_service=~"postgres.*"} and time() - timestamp(ha_outages_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_outages_total{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_outages_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rto_objective_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_rto_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rto_objective_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_service_up
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_service_up{exported_service=~"postgres.*"} and time() - timestamp(ha_service_up) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_service_up{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_since_last_failure_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_since_last_failure_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_split_brain
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_split_brain{exported_service=~"postgres.*"} and time() - timestamp(ha_split_brain) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_split_brain{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_split_brain{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_split_brain_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_split_brain_seconds_total{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_split_brain_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_split_brain_seconds_total{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_split_brain_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_unavailable_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_unavailable_seconds_total{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_unavailable_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_unavailable_seconds_total{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
@@ -3810,120 +3821,129 @@ groups:
       - record: ha_active
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"postgres.*"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_active{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_change_lost_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_change_lost_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_change_lost_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_change_lost_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_change_lost_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_change_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_change_outage_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_change_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_change_outage_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_change_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_change_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_change_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_change_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_change_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_change_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_difference_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_difference_info{exported_service=~"postgres.*"} and time() - timestamp(ha_difference_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_difference_info{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_difference_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failed_machine_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failed_machine_info{exported_service=~"postgres.*"} and time() - timestamp(ha_failed_machine_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failed_machine_info{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_failed_machine_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failovers_total{exported_service=~"postgres.*"} and time() - timestamp(ha_failovers_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failovers_total{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_info{exported_service=~"postgres.*"} and time() - timestamp(ha_last_failover_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_info{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_lost_low_bytes
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_lost_low_bytes{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_failover_lost_low_bytes) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_lost_low_bytes{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_failover_lost_low_bytes{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_lost_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_lost_low_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_failover_lost_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_lost_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_timestamp_seconds{exported_service=~"postgres.*"}
-              and time() - timestamp(ha_last_failover_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rpo_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rpo_objective_seconds{exported_service=~"postgres.*"} and time() - timestamp(ha_rpo_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rpo_objective_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_without
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_without{exported_service=~"postgres.*"} and time() - timestamp(ha_without) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_without{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_without{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )

@@ -21,9 +21,9 @@ groups:
         expr: >-
           (
             timestamp(ha_service_up{service="redis",exported_service=""})
-            - (redis:seen_down_since:old_exporters and time() - timestamp(redis:seen_down_since:old_exporters) < 90)
+            - (redis:seen_down_since:old_exporters and present_over_time(redis:seen_down_since:old_exporters[89s]))
           )
-          and (ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90)
+          and (ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s]))
 
       # The site of the master, or of the last one.
       - record: redis:master_site
@@ -42,16 +42,16 @@ groups:
       - record: redis:site_up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
             unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           or max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
           )
 
@@ -65,27 +65,27 @@ groups:
             time()
             * group by (namespace, env, environment, team, scope) (
               (
-                redis:master_site and time() - timestamp(redis:master_site) < 90
-                unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                redis:master_site and present_over_time(redis:master_site[89s])
+                unless on (namespace, env, environment, team, scope, target_site) label_join(
                   redis_sentinel_node_site_info
                   and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                  "scope", "$1", "master_name", "(.+)"
+                  "scope", "", "master_name"
                 )
                 and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
                 unless on (namespace, env, environment, team, target_site) (
-                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+                  (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
                 )
               )
               or (
                 (
                   (
-                    redis:master_site and time() - timestamp(redis:master_site) < 90
-                    unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                    redis:master_site and present_over_time(redis:master_site[89s])
+                    unless on (namespace, env, environment, team, scope, target_site) label_join(
                       redis_sentinel_node_site_info
                       and on (namespace, env, environment, team, job, instance, master_name, node) (
                         redis_sentinel_node_up == 1
                       ),
-                      "scope", "$1", "master_name", "(.+)"
+                      "scope", "", "master_name"
                     )
                     and on (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, scope) (
@@ -96,9 +96,9 @@ groups:
                       (
                         (
                           group by (namespace, env, environment, team, target_site) (
-                            site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                            site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                             or (
-                              site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                              site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                               and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                             )
                           )
@@ -107,22 +107,22 @@ groups:
                           )
                           unless on (namespace, env, environment, team, target_site) (
                             (
-                              site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                              and time() - timestamp(site_check_failure_info) < 90
+                              site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                              and present_over_time(site_check_failure_info[89s])
                             )
                             or (
                               max by (namespace, env, environment, team, job, instance, target_site) (
-                                site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                                and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                                site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                                and present_over_time(site_check_last_success_timestamp_seconds[89s])
                               )
                               unless (
                                 max by (namespace, env, environment, team, job, instance, target_site) (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
                                 )
                                 <= max by (namespace, env, environment, team, job, instance, target_site) (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                                   and on (namespace, env, environment, team, job, instance, target_site, check)
-                                    site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                                    site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                                 )
                               )
                             )
@@ -134,13 +134,14 @@ groups:
                           )
                           and on (namespace, env, environment, team, target_site)
                             group by (namespace, env, environment, team, scope, target_site) (
-                              label_replace(
+                              label_join(
                                 ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                                and time() - timestamp(ha_cause_info) < 90,
-                                "target_site", "$1", "who", "(.+)"
+                                and present_over_time(ha_cause_info[89s]),
+                                "target_site", "", "who"
                               )
                             )
-                          unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                          unless on (namespace, env, environment, team, target_site)
+                            site_check_up{check!="public",check!="provider"}
                         )
                       )
                       unless on (namespace, env, environment, team, target_site) (
@@ -148,29 +149,29 @@ groups:
                           (
                             (
                               postgres_ha_member_state{state=~"primary|read_only|standby"}
-                              and time() - timestamp(postgres_ha_member_state) < 90
+                              and present_over_time(postgres_ha_member_state[89s])
                             ) == 1
                           )
-                          or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                          or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
                           or (
                             redis_sentinel_node_site_info
                             and on (namespace, env, environment, team, master_name, node) (
-                              (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                              (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                             )
                           )
                         )
-                        or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+                        or (site_observer_info and present_over_time(site_observer_info[89s]))
                       )
                     )
                   )
                   or (
-                    redis:master_site and time() - timestamp(redis:master_site) < 90
-                    unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                    redis:master_site and present_over_time(redis:master_site[89s])
+                    unless on (namespace, env, environment, team, scope, target_site) label_join(
                       redis_sentinel_node_site_info
                       and on (namespace, env, environment, team, job, instance, master_name, node) (
                         redis_sentinel_node_up == 1
                       ),
-                      "scope", "$1", "master_name", "(.+)"
+                      "scope", "", "master_name"
                     )
                     and on (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, scope) (
@@ -184,25 +185,26 @@ groups:
                         )
                         and on (namespace, env, environment, team, target_site)
                           group by (namespace, env, environment, team, scope, target_site) (
-                            label_replace(
+                            label_join(
                               ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                              and time() - timestamp(ha_cause_info) < 90,
-                              "target_site", "$1", "who", "(.+)"
+                              and present_over_time(ha_cause_info[89s]),
+                              "target_site", "", "who"
                             )
                           )
-                        unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                        unless on (namespace, env, environment, team, target_site)
+                          site_check_up{check!="public",check!="provider"}
                       )
                       or (
                         (
                           (
                             (
-                              redis:master_site and time() - timestamp(redis:master_site) < 90
-                              unless on (namespace, env, environment, team, scope, target_site) label_replace(
+                              redis:master_site and present_over_time(redis:master_site[89s])
+                              unless on (namespace, env, environment, team, scope, target_site) label_join(
                                 redis_sentinel_node_site_info
                                 and on (namespace, env, environment, team, job, instance, master_name, node) (
                                   redis_sentinel_node_up == 1
                                 ),
-                                "scope", "$1", "master_name", "(.+)"
+                                "scope", "", "master_name"
                               )
                             )
                             * on (namespace, env, environment, team, scope) group_left ()
@@ -221,24 +223,24 @@ groups:
                             max by (namespace, env, environment, team, target_site) (
                               (
                                 (
-                                  site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                                   - on (namespace, env, environment, team, job, instance) group_left ()
                                     max by (namespace, env, environment, team, job, instance) (
                                       sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                                     )
                                 )
-                                or site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                                or site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                               ) - 2
                             )
                         )
                         unless on (namespace, env, environment, team, target_site)
-                          site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
+                          site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
                       )
                     )
                   )
                 )
                 and on (namespace, env, environment, team, target_site) (
-                  (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+                  (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
                 )
               )
             )
@@ -247,11 +249,11 @@ groups:
             last_over_time(redis:behind_link[1m]) > time() - 45
             and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
             unless on (namespace, env, environment, team, scope) (
-              redis:master_site and time() - timestamp(redis:master_site) < 90
-              unless on (namespace, env, environment, team, scope, target_site) label_replace(
+              redis:master_site and present_over_time(redis:master_site[89s])
+              unless on (namespace, env, environment, team, scope, target_site) label_join(
                 redis_sentinel_node_site_info
                 and on (namespace, env, environment, team, job, instance, master_name, node) redis_sentinel_node_up == 1,
-                "scope", "$1", "master_name", "(.+)"
+                "scope", "", "master_name"
               )
             )
           )
@@ -271,14 +273,14 @@ groups:
             ) == 1
           )
           and on (namespace, env, environment, team, target_site) (
-            (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 0
+            (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0
           )
           and on (namespace, env, environment, team) (
-            (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+            (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
           )
           unless on (namespace, env, environment, team, scope) (
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1
           )
           unless on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
@@ -291,19 +293,19 @@ groups:
                 (
                   (
                     postgres_ha_member_state{state=~"primary|read_only|standby"}
-                    and time() - timestamp(postgres_ha_member_state) < 90
+                    and present_over_time(postgres_ha_member_state[89s])
                   ) == 1
                 )
-                or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
                 or (
                   redis_sentinel_node_site_info
                   and on (namespace, env, environment, team, master_name, node) (
-                    (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                   )
                 )
               )
               or group by (namespace, env, environment, team, target_site) (
-                (site_check_up{check!~"public|provider"} and time() - timestamp(site_check_up) < 90) == 1
+                (site_check_up{check!="public",check!="provider"} and present_over_time(site_check_up[89s])) == 1
               )
             )
             and on (namespace, env, environment, team, scope) (
@@ -319,7 +321,7 @@ groups:
             topk by (namespace, env, environment, team, master_name) (
               1,
               label_replace(
-                redis:lost_with_its_site and time() - timestamp(redis:lost_with_its_site) < 90,
+                redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]),
                 "master_name", "$1", "scope", "(.+)"
               )
             )
@@ -405,13 +407,13 @@ groups:
                 min by (namespace, env, environment, team, service, scope) (
                   (
                     ha_open_outage_seconds{service="redis",exported_service=""}
-                    and time() - timestamp(ha_open_outage_seconds) < 90
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
-                  or (redis:outage_seconds:old_exporters and time() - timestamp(redis:outage_seconds:old_exporters) < 90)
+                  or (redis:outage_seconds:old_exporters and present_over_time(redis:outage_seconds:old_exporters[89s]))
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                    ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
                   ) == 0
                 )
               )
@@ -422,20 +424,20 @@ groups:
               )
             )
             unless on (namespace, env, environment, team, scope) (
-              (redis:behind_link and time() - timestamp(redis:behind_link) < 90)
-              or (redis:lost_with_its_site and time() - timestamp(redis:lost_with_its_site) < 90)
+              (redis:behind_link and present_over_time(redis:behind_link[89s]))
+              or (redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]))
             )
             unless on (namespace, env, environment, team, scope) (
               last_over_time(redis:lost_with_its_site[90s])
               and on (namespace, env, environment, team, target_site) (
-                (redis:site_up:fresh and time() - timestamp(redis:site_up:fresh) < 90) == 1
+                (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
               )
             )
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
-              (redis:failed_machine:redis_no_master and time() - timestamp(redis:failed_machine:redis_no_master) < 90)
+              (redis:failed_machine:redis_no_master and present_over_time(redis:failed_machine:redis_no_master[89s]))
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
                 ha_rto_objective_seconds{service="redis",exported_service=""}
               )
@@ -480,7 +482,7 @@ groups:
           (
             min by (namespace, env, environment, team, service, scope) (
               ha_open_outage_seconds{service="redis_rw",exported_service=""}
-              and time() - timestamp(ha_open_outage_seconds) < 90
+              and present_over_time(ha_open_outage_seconds[89s])
               unless on (namespace, env, environment, team, job, instance, scope) (
                 (
                   timestamp(ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""})
@@ -500,12 +502,12 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis_rw",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
           unless on (namespace, env, environment, team, scope) (
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
         keep_firing_for: 2m
@@ -632,10 +634,10 @@ groups:
       - record: redis:failing_again
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
           )
           unless on (namespace, env, environment, team, service, scope) (
-            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+            ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
             unless ha_since_last_failure_seconds{exported_service=""} < 75
           )
 
@@ -646,12 +648,12 @@ groups:
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="RedisOftenDown",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and time() - timestamp(redis:failing_again) < 90) > 0.12
+                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.12
                 or ALERTS{alertname="RedisOftenDown",component="redis"}
               )
             ),
@@ -693,12 +695,12 @@ groups:
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and time() - timestamp(redis:failing_again) < 90) > 0.025
+                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
                 or ALERTS{alertname="ServiceFailsOften",component="redis"}
               )
             ),
@@ -831,7 +833,7 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
+            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
@@ -872,11 +874,11 @@ groups:
                 (
                   min by (namespace, env, environment, team, service, scope) (
                     ha_open_outage_seconds{service="redis",exported_service=""}
-                    and time() - timestamp(ha_open_outage_seconds) < 90
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
                   and (
                     max by (namespace, env, environment, team, service, scope) (
-                      ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                      ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
                     ) == 0
                   )
                 )
@@ -885,7 +887,7 @@ groups:
                 )
               )
               or (
-                (redis:last_outage_low_seconds and time() - timestamp(redis:last_outage_low_seconds) < 90)
+                (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
                 > max by (namespace, env, environment, team, service, scope) (
                   ha_rto_objective_seconds{service="redis",exported_service=""}
                 )
@@ -900,7 +902,7 @@ groups:
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
-              (redis:failed_machine:redis_rto_missed and time() - timestamp(redis:failed_machine:redis_rto_missed) < 90)
+              (redis:failed_machine:redis_rto_missed and present_over_time(redis:failed_machine:redis_rto_missed[89s]))
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
                 max by (namespace, env, environment, team, service, scope) (
                   ha_rto_objective_seconds{service="redis",exported_service=""}
@@ -943,7 +945,7 @@ groups:
       - record: redis:service_up:fresh
         expr: >-
           max by (namespace, env, environment, team, service, scope) (
-            ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+            ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
           )
 
       - record: redis:rto_objective_seconds
@@ -956,7 +958,7 @@ groups:
       - alert: RedisSentinelsDisagree
         expr: >-
           max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_master_addresses and time() - timestamp(redis_sentinel_master_addresses) < 90
+            redis_sentinel_master_addresses and present_over_time(redis_sentinel_master_addresses[89s])
           ) > 1
         for: 90s
         keep_firing_for: 2m
@@ -993,7 +995,7 @@ groups:
       - record: redis:failover_blocked:fresh
         expr: >-
           max by (namespace, env, environment, team, master_name, reason) (
-            redis_sentinel_failover_blocked and time() - timestamp(redis_sentinel_failover_blocked) < 90
+            redis_sentinel_failover_blocked and present_over_time(redis_sentinel_failover_blocked[89s])
           ) == 1
 
       # A master that has had no replica for a day, and is not configured to have any, is alone on purpose. Sentinels that
@@ -1004,7 +1006,7 @@ groups:
           unless on (namespace, env, environment, team, master_name) redis_sentinel_expected_replicas
           unless on (namespace, env, environment, team, master_name) (
             redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}
-            and time() - timestamp(redis:failover_blocked:fresh) < 90
+            and present_over_time(redis:failover_blocked:fresh[89s])
           )
 
       - record: redis:failed_machine:redis_failover_not_possible
@@ -1038,7 +1040,7 @@ groups:
             (
               (
                 max by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_failover_possible and time() - timestamp(redis_sentinel_failover_possible) < 90
+                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
                 ) == 0
               )
               unless redis:alone
@@ -1049,7 +1051,7 @@ groups:
                 1,
                 (
                   redis:failed_machine:redis_failover_not_possible
-                  and time() - timestamp(redis:failed_machine:redis_failover_not_possible) < 90
+                  and present_over_time(redis:failed_machine:redis_failover_not_possible[89s])
                 )
                 or on (namespace, env, environment, team, master_name)
                   group by (namespace, env, environment, team, master_name) (redis_sentinel_failover_possible)
@@ -1102,7 +1104,7 @@ groups:
             or max by (namespace, env, environment, team, master_name) (redis_sentinel_known_sentinels)
           )
           - max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_reachable_sentinels and time() - timestamp(redis_sentinel_reachable_sentinels) < 90
+            redis_sentinel_reachable_sentinels and present_over_time(redis_sentinel_reachable_sentinels[89s])
           )
 
       - record: redis:failed_machine:redis_sentinel_missing
@@ -1132,14 +1134,14 @@ groups:
       - alert: RedisSentinelMissing
         expr: >-
           (
-            (redis:missing_sentinels:fresh and time() - timestamp(redis:missing_sentinels:fresh) < 90) > 0
+            (redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])) > 0
             unless (
               (
                 max by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_failover_possible and time() - timestamp(redis_sentinel_failover_possible) < 90
+                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
                 ) == 0
               )
-              unless (redis:alone and time() - timestamp(redis:alone) < 90)
+              unless (redis:alone and present_over_time(redis:alone[89s]))
             )
           )
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
@@ -1147,11 +1149,11 @@ groups:
               1,
               (
                 redis:failed_machine:redis_sentinel_missing
-                and time() - timestamp(redis:failed_machine:redis_sentinel_missing) < 90
+                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
-                  redis:missing_sentinels:fresh and time() - timestamp(redis:missing_sentinels:fresh) < 90
+                  redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])
                 )
             )
         for: 2m
@@ -1268,7 +1270,7 @@ groups:
 
       - alert: RedisWritesRefused
         expr: >-
-          redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and time() - timestamp(redis:node_errors:increase3m) < 90
+          redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and present_over_time(redis:node_errors:increase3m[89s])
           unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
         for: 4m
         keep_firing_for: 2m
@@ -1302,7 +1304,7 @@ groups:
       - alert: RedisReadOnlyErrors
         expr: >-
           (
-            redis:node_errors:increase3m{error="READONLY"} and time() - timestamp(redis:node_errors:increase3m) < 90
+            redis:node_errors:increase3m{error="READONLY"} and present_over_time(redis:node_errors:increase3m[89s])
             unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
           )
           or on (namespace, env, environment, team, master_name, node) (
@@ -1312,7 +1314,7 @@ groups:
             and on (namespace, env, environment, team, master_name, node) label_replace(
               label_replace(
                 ha_cause_info{service="redis",cause="writes_stay_on_replica",exported_service=""}
-                and time() - timestamp(ha_cause_info) < 90,
+                and present_over_time(ha_cause_info[89s]),
                 "node", "$1", "who", "(.+)"
               ),
               "master_name", "$1", "scope", "(.+)"
@@ -1371,7 +1373,7 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team, master_name, node) (
-            (redis:harmful_rejections{kind="clients"} and time() - timestamp(redis:harmful_rejections) < 90) == 0
+            (redis:harmful_rejections{kind="clients"} and present_over_time(redis:harmful_rejections[89s])) == 0
           )
           unless (
             max by (namespace, env, environment, team, master_name, node, error) (
@@ -1383,24 +1385,24 @@ groups:
                 )
             )
             unless on (namespace, env, environment, team, master_name, node) (
-              redis:harmful_rejections and time() - timestamp(redis:harmful_rejections) < 90
+              redis:harmful_rejections and present_over_time(redis:harmful_rejections[89s])
             )
           )
           unless on (namespace, env, environment, team, master_name) (
             redis:failover_blocked:fresh{reason="sentinels_rejected"}
-            and time() - timestamp(redis:failover_blocked:fresh) < 90
+            and present_over_time(redis:failover_blocked:fresh[89s])
           )
 
       # A client whose login fails often gets two kinds of error, so the kinds add up. Thresholds:
       # redis:refused_clients_tolerated = 30.
       - alert: RedisClientsRefused
         expr: >-
-          (redis:refused_clients:increase3m and time() - timestamp(redis:refused_clients:increase3m) < 90) > 30
+          (redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])) > 30
           or on (namespace, env, environment, team, master_name, node) (
-            redis:refused_clients:increase3m and time() - timestamp(redis:refused_clients:increase3m) < 90
+            redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
             and on (namespace, env, environment, team, master_name, node) (
               sum by (namespace, env, environment, team, master_name, node) (
-                redis:refused_clients:increase3m and time() - timestamp(redis:refused_clients:increase3m) < 90
+                redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
               ) > 30
             )
           )
@@ -1448,7 +1450,7 @@ groups:
           - (
             count by (namespace, env, environment, team, master_name) (
               max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_replication_link_up and time() - timestamp(redis_sentinel_replication_link_up) < 90
+                redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
               ) == 1
             )
             or (
@@ -1486,10 +1488,10 @@ groups:
         expr: >-
           (
             (
-              (redis:missing_replicas and time() - timestamp(redis:missing_replicas) < 90) > 0
+              (redis:missing_replicas and present_over_time(redis:missing_replicas[89s])) > 0
               or count by (namespace, env, environment, team, master_name) (
                 max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_replication_link_up and time() - timestamp(redis_sentinel_replication_link_up) < 90
+                  redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
                 ) == 0
               )
             )
@@ -1497,7 +1499,7 @@ groups:
               max by (namespace, env, environment, team, master_name) (
                 label_replace(
                   max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                    ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
                   ),
                   "master_name", "$1", "scope", "(.+)"
                 )
@@ -1505,7 +1507,7 @@ groups:
             )
             unless (
               max by (namespace, env, environment, team, master_name) (
-                redis_sentinel_failover_possible and time() - timestamp(redis_sentinel_failover_possible) < 90
+                redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
               ) == 0
             )
           )
@@ -1514,11 +1516,11 @@ groups:
               1,
               (
                 redis:failed_machine:redis_replica_missing
-                and time() - timestamp(redis:failed_machine:redis_replica_missing) < 90
+                and present_over_time(redis:failed_machine:redis_replica_missing[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
-                  redis:missing_replicas and time() - timestamp(redis:missing_replicas) < 90
+                  redis:missing_replicas and present_over_time(redis:missing_replicas[89s])
                 )
             )
         for: 2m
@@ -1633,7 +1635,7 @@ groups:
       - alert: RedisReplicationLoop
         expr: >-
           max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_replication_loop and time() - timestamp(redis_sentinel_replication_loop) < 90
+            redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
           ) == 1
         for: 90s
         keep_firing_for: 2m
@@ -1662,7 +1664,7 @@ groups:
       - alert: RedisReplicationLag
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_replication_lag_bytes and time() - timestamp(redis_sentinel_replication_lag_bytes) < 90
+            redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
           )
           > on (namespace, env, environment, team, master_name) group_left ()
             max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
@@ -1740,7 +1742,7 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, master_name, node) (
-              (redis_sentinel_persistence_aof_write_ok and time() - timestamp(redis_sentinel_persistence_aof_write_ok) < 90)
+              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
                 topk by (namespace, env, environment, team, job, instance, node) (
                   1,
@@ -1793,7 +1795,7 @@ groups:
             or label_replace(
               label_replace(
                 ha_cause_info{service="redis",cause="lost_data",exported_service=""}
-                and time() - timestamp(ha_cause_info) < 90,
+                and present_over_time(ha_cause_info[89s]),
                 "node", "$1", "who", "(.+)"
               ),
               "master_name", "$1", "scope", "(.+)"
@@ -1999,7 +2001,7 @@ groups:
               ha_look_interval_seconds{service="redis",exported_service=""}
             )
             unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             )
           )
           or (
@@ -2008,11 +2010,11 @@ groups:
             )
             and on (namespace, env, environment, team, scope) (
               max by (namespace, env, environment, team, service, scope) (
-                ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
               ) == 1
             )
             unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis_rw",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
             )
           )
           or (
@@ -2021,7 +2023,7 @@ groups:
             )
             and on (namespace, env, environment, team, scope) label_replace(
               max by (namespace, env, environment, team, master_name) (
-                redis_sentinel_new_clients_checked and time() - timestamp(redis_sentinel_new_clients_checked) < 90
+                redis_sentinel_new_clients_checked and present_over_time(redis_sentinel_new_clients_checked[89s])
               ) == 0,
               "scope", "$1", "master_name", "(.+)"
             )
@@ -2292,7 +2294,7 @@ groups:
       - record: redis:node_run_ids
         expr: >-
           group by (namespace, env, environment, team, master_name, node, run_id, job, instance) (
-            (redis_sentinel_node_info{exported_node=""} and time() - timestamp(redis_sentinel_node_info) < 90)
+            (redis_sentinel_node_info{exported_node=""} and present_over_time(redis_sentinel_node_info[89s]))
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
               topk by (namespace, env, environment, team, job, instance, node) (
                 1,
@@ -2380,40 +2382,40 @@ groups:
         expr: >-
           (
             redis:change_timestamp_seconds:max1h{kind="switchover"}
-            and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
             unless ignoring (kind) (
               abs(
                 (
                   redis:change_timestamp_seconds:max1h{kind="switchover"}
-                  and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
                 )
                 - ignoring (kind) (
                   redis:change_timestamp_seconds:max1h{kind="failover"}
-                  and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
                 )
               ) < 300
             )
           )
           or (
             redis:change_timestamp_seconds:max1h{kind="unseen"}
-            and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
             unless (
               abs(
                 (
                   redis:change_timestamp_seconds:max1h{kind="unseen"}
-                  and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
                 )
                 - on (namespace, env, environment, team, service, scope, to) group_left ()
                   max by (namespace, env, environment, team, service, scope, to) (
                     redis:change_timestamp_seconds:max1h{kind!="unseen"}
-                    and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+                    and present_over_time(redis:change_timestamp_seconds:max1h[89s])
                   )
               ) < 300
             )
           )
           or (
             redis:change_timestamp_seconds:max1h{kind="failover"}
-            and time() - timestamp(redis:change_timestamp_seconds:max1h) < 90
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
           )
 
       # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
@@ -2456,17 +2458,17 @@ groups:
       # Thresholds: redis:repeated_restarts = 3.
       - alert: RedisNodeRestarting
         expr: >-
-          ((redis:restarts:increase1h and time() - timestamp(redis:restarts:increase1h) < 90) >= 3)
+          ((redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])) >= 3)
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
               1,
               (
                 redis:failed_machine:redis_node_restarting
-                and time() - timestamp(redis:failed_machine:redis_node_restarting) < 90
+                and present_over_time(redis:failed_machine:redis_node_restarting[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
-                  redis:restarts:increase1h and time() - timestamp(redis:restarts:increase1h) < 90
+                  redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])
                 )
             )
         keep_firing_for: 2m
@@ -2519,18 +2521,16 @@ groups:
               time()
               - topk by (namespace, env, environment, team, service, scope) (
                 1,
-                redis:changes{kind!="switchover"} and time() - timestamp(redis:changes) < 90
+                redis:changes{kind!="switchover"} and present_over_time(redis:changes[89s])
               )
             ) < 3600
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
-              (redis:failed_machine:redis_failover and time() - timestamp(redis:failed_machine:redis_failover) < 90)
+              (redis:failed_machine:redis_failover and present_over_time(redis:failed_machine:redis_failover[89s]))
               or on (namespace, env, environment, team, scope)
-                group by (namespace, env, environment, team, scope) (
-                  redis:changes and time() - timestamp(redis:changes) < 90
-                )
+                group by (namespace, env, environment, team, scope) (redis:changes and present_over_time(redis:changes[89s]))
             )
         keep_firing_for: 2m
         labels:
@@ -2673,7 +2673,7 @@ groups:
 
       - record: redis:lost_seconds:missed
         expr: >-
-          (redis:lost_seconds:max1h and time() - timestamp(redis:lost_seconds:max1h) < 90)
+          (redis:lost_seconds:max1h and present_over_time(redis:lost_seconds:max1h[89s]))
           > max by (namespace, env, environment, team, service, scope) (
             ha_rpo_objective_seconds{service="redis",exported_service=""}
           )
@@ -2725,18 +2725,18 @@ groups:
       - alert: RedisWritesLost
         expr: >-
           (
-            (redis:lost_writes:max1h and time() - timestamp(redis:lost_writes:max1h) < 90) > 0
+            (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
             or on (namespace, env, environment, team, scope) (
-              redis:canary_lost_writes and time() - timestamp(redis:canary_lost_writes) < 90
+              redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
             )
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
-              (redis:failed_machine:redis_writes_lost and time() - timestamp(redis:failed_machine:redis_writes_lost) < 90)
+              (redis:failed_machine:redis_writes_lost and present_over_time(redis:failed_machine:redis_writes_lost[89s]))
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                (redis:lost_writes:max1h and time() - timestamp(redis:lost_writes:max1h) < 90)
-                or (redis:canary_lost_writes and time() - timestamp(redis:canary_lost_writes) < 90)
+                (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
+                or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
               )
             )
         keep_firing_for: 2m
@@ -2839,7 +2839,7 @@ groups:
         expr: >-
           group by (namespace, env, environment, team, service, scope, by, gone) (
             (
-              (ha_without{service="redis",after=~"by_hand|down",exported_service=""} and time() - timestamp(ha_without) < 90)
+              (ha_without{service="redis",after=~"by_hand|down",exported_service=""} and present_over_time(ha_without[89s]))
               * on (namespace, env, environment, team, job, instance, service, scope) group_left (holder)
                 topk by (namespace, env, environment, team, job, instance, service, scope) (
                   1,
@@ -2851,25 +2851,25 @@ groups:
                 )
             )
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (redis:survivable_timestamp_seconds and time() - timestamp(redis:survivable_timestamp_seconds) < 90)
+              (redis:survivable_timestamp_seconds and present_over_time(redis:survivable_timestamp_seconds[89s]))
               < time() - 90
             )
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (redis:survivable_timestamp_seconds and time() - timestamp(redis:survivable_timestamp_seconds) < 90)
+              (redis:survivable_timestamp_seconds and present_over_time(redis:survivable_timestamp_seconds[89s]))
               > time() - 86400
             )
           )
           or (
             group by (namespace, env, environment, team, service, scope, by, gone) (
               ha_without{service="redis",by="part",after=~"by_hand|down",exported_service=""}
-              and time() - timestamp(ha_without) < 90
+              and present_over_time(ha_without[89s])
             )
             and on (namespace, env, environment, team, service, scope)
               ha_difference_info{service="redis",effect="breaking",exported_service=""}
             and on (namespace, env, environment, team, service, scope, gone)
               label_replace(ha_active{service="redis",exported_service=""} == 1, "gone", "$1", "holder", "(.+)")
             unless on (namespace, env, environment, team, service, scope, by, gone) (
-              (redis:survivable_timestamp_seconds and time() - timestamp(redis:survivable_timestamp_seconds) < 90)
+              (redis:survivable_timestamp_seconds and present_over_time(redis:survivable_timestamp_seconds[89s]))
               >= time() - 90
             )
           )
@@ -2901,7 +2901,7 @@ groups:
             count by (namespace, env, environment, team, service, scope) (redis:new_weakness:fresh)
             and (
               max by (namespace, env, environment, team, service, scope) (
-                ha_service_up{service="redis",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
               ) == 1
             )
           )
@@ -3162,7 +3162,7 @@ groups:
             )
             and on (namespace, env, environment, team, master_name, node) label_replace(
               label_replace(
-                ha_cause_info{service="redis",cause="evicted",exported_service=""} and time() - timestamp(ha_cause_info) < 90,
+                ha_cause_info{service="redis",cause="evicted",exported_service=""} and present_over_time(ha_cause_info[89s]),
                 "node", "$1", "who", "(.+)"
               ),
               "master_name", "$1", "scope", "(.+)"
@@ -3454,7 +3454,7 @@ groups:
               (
                 group by (namespace, env, environment, team, scope) (
                   ha_cause_level_info{cause_alert="RedisNeedsAttention",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90
+                  and present_over_time(ha_cause_level_info[89s])
                 )
                 or (
                   group by (namespace, env, environment, team, scope) (
@@ -3464,7 +3464,7 @@ groups:
                     unless on (namespace, env, environment, team, scope, cause_alert) (
                       group by (namespace, env, environment, team, scope, cause_alert) (
                         ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
-                        and time() - timestamp(ha_cause_level_info) < 90
+                        and present_over_time(ha_cause_level_info[89s])
                       )
                       or label_replace(
                         label_replace(
@@ -3478,7 +3478,7 @@ groups:
                   and on (namespace, env, environment, team, scope) (
                     group by (namespace, env, environment, team, scope, cause_alert) (
                       ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
-                      and time() - timestamp(ha_cause_level_info) < 90
+                      and present_over_time(ha_cause_level_info[89s])
                     )
                     unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
@@ -3508,7 +3508,7 @@ groups:
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",cause_alert!~"RedisNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
+                and present_over_time(ha_cause_level_info[89s])
                 unless ha_cause_level_info{cause_alert="RedisNoSentinelAnswers",exported_service=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) redis:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) redis:active_alerts{scope=""}
@@ -3604,161 +3604,170 @@ groups:
       - record: ha_active
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_active{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_level_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_downtime_ratio
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_downtime_ratio{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_downtime_ratio) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_downtime_ratio{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failed_machine_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failed_machine_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_failed_machine_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failed_machine_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_failed_machine_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_holder_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_holder_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_holder_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_holder_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_holder_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_seconds{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_open_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rto_objective_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_rto_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rto_objective_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_service_up
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_service_up{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_service_up) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_service_up{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_since_last_failure_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_since_last_failure_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_split_brain
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_split_brain{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_split_brain) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_split_brain{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_split_brain{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_split_brain_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_split_brain_seconds_total{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_split_brain_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_split_brain_seconds_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_split_brain_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
@@ -3770,95 +3779,99 @@ groups:
       - record: ha_difference_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_difference_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_difference_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_difference_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_difference_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failovers_total{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_failovers_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failovers_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_info{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_last_failover_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_lost_high_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_lost_high_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_failover_lost_high_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_lost_high_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_failover_lost_high_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_lost_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_lost_low_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_failover_lost_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_lost_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_outage_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_failover_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_outage_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_failover_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_failover_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_last_failover_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rpo_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rpo_objective_seconds{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_rpo_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rpo_objective_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_unavailable_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_unavailable_seconds_total{exported_service=~"redis|redis_rw"}
-              and time() - timestamp(ha_unavailable_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_unavailable_seconds_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_without
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_without{exported_service=~"redis|redis_rw"} and time() - timestamp(ha_without) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_without{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_without{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )

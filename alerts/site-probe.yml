@@ -13,16 +13,16 @@ groups:
       - record: site:up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
             unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           or max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-              "target_site", "$1", "scope", "(.+)"
+            label_join(
+              ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+              "target_site", "", "scope"
             )
           )
 
@@ -31,14 +31,14 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, target_site) (
             label_replace(
-              (ha_active{service="site",scope="all",exported_service=""} and time() - timestamp(ha_active) < 90) == 1,
+              (ha_active{service="site",scope="all",exported_service=""} and present_over_time(ha_active[89s])) == 1,
               "target_site", "$1", "holder", "(.+)"
             )
           )
           or (
             max by (namespace, env, environment, team, target_site) (site_info)
             and on (namespace, env, environment, team) (
-              (site_dns_active{target_site="mixed"} and time() - timestamp(site_dns_active) < 90) == 1
+              (site_dns_active{target_site="mixed"} and present_over_time(site_dns_active[89s])) == 1
               and on (namespace, env, environment, team, job, instance, resolver) site_resolver_info{role="clients"}
             )
             unless on (namespace, env, environment, team) ha_active{service="site",scope="all",exported_service=""} == 1
@@ -51,16 +51,16 @@ groups:
           (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 1
@@ -71,18 +71,16 @@ groups:
       # unknown, the preferred site counts. The value is the time of the evaluation.
       - record: site:active_down:fresh
         expr: >-
-          ((site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0) + time()
+          ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0) + time()
           and on (namespace, env, environment, team, target_site) (
-            (site:active:fresh and time() - timestamp(site:active:fresh) < 90)
+            (site:active:fresh and present_over_time(site:active:fresh[89s]))
             or (
               last_over_time(site:active_down:fresh[3m])
               unless last_over_time(site:up_timestamp_seconds[3m]) > last_over_time(site:active_down:fresh[3m])
             )
             or (
               site_info{role="preferred"}
-              unless on (namespace, env, environment, team) (
-                site:active:fresh and time() - timestamp(site:active:fresh) < 90
-              )
+              unless on (namespace, env, environment, team) (site:active:fresh and present_over_time(site:active:fresh[89s]))
             )
           )
 
@@ -115,13 +113,13 @@ groups:
               label_replace(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
                   - (
                     ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
                 "target_site", "$1", "scope", "(.+)"
@@ -130,12 +128,12 @@ groups:
             <= on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
-          and (site:active_down:fresh and time() - timestamp(site:active_down:fresh) < 90)
+          and (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
           unless (
             site:answering:fresh
             or group by (namespace, env, environment, team, target_site) (
               site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
-              and time() - timestamp(site_check_failure_info) < 90
+              and present_over_time(site_check_failure_info[89s])
             )
           )
         keep_firing_for: 1m
@@ -166,7 +164,7 @@ groups:
         expr: >-
           (
             group by (namespace, env, environment, team, target_site) (
-              site:up:fresh and time() - timestamp(site:up:fresh) < 90
+              site:up:fresh and present_over_time(site:up:fresh[89s])
             )
             or group by (namespace, env, environment, team, target_site, pg_cluster) (postgres_ha_member_state)
             or group by (namespace, env, environment, team, target_site, master_name) (redis_sentinel_node_site_info)
@@ -176,28 +174,28 @@ groups:
               label_replace(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
                   - (
                     ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
                 "target_site", "$1", "scope", "(.+)"
               )
             )
             and (
-              (site:active_down:fresh and time() - timestamp(site:active_down:fresh) < 90)
+              (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
               or (
-                (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+                (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
                 and on (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team) (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+                  max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
                   unless on (namespace, env, environment, team) (
                     site_info
                     unless on (namespace, env, environment, team, target_site) (
-                      site:up:fresh and time() - timestamp(site:up:fresh) < 90
+                      site:up:fresh and present_over_time(site:up:fresh[89s])
                     )
                   )
                 )
@@ -207,21 +205,21 @@ groups:
               site:answering:fresh
               or group by (namespace, env, environment, team, target_site) (
                 site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
-                and time() - timestamp(site_check_failure_info) < 90
+                and present_over_time(site_check_failure_info[89s])
               )
             )
             unless group by (namespace, env, environment, team, target_site) (
               (
                 (
                   postgres_ha_member_state{state=~"primary|read_only|standby"}
-                  and time() - timestamp(postgres_ha_member_state) < 90
+                  and present_over_time(postgres_ha_member_state[89s])
                 ) == 1
               )
-              or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
               or (
                 redis_sentinel_node_site_info
                 and on (namespace, env, environment, team, master_name, node) (
-                  (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                 )
               )
             )
@@ -252,19 +250,19 @@ groups:
       - record: site:down_since_all_were:fresh
         expr: >-
           (
-            (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             and on (namespace, env, environment, team) (
-              max by (namespace, env, environment, team) (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+              max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
                 site_info
                 unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and time() - timestamp(site:up:fresh) < 90
+                  site:up:fresh and present_over_time(site:up:fresh[89s])
                 )
               )
             )
           )
           or (
-            (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+            (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             and last_over_time(site:down_since_all_were:fresh[2m])
           )
 
@@ -279,13 +277,13 @@ groups:
               label_replace(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
                   - (
                     ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
                 "target_site", "$1", "scope", "(.+)"
@@ -311,7 +309,7 @@ groups:
             label_replace(
               max by (namespace, env, environment, team) (site_down_objective_seconds)
               unless on (namespace, env, environment, team) (
-                site:answering:fresh and time() - timestamp(site:answering:fresh) < 90
+                site:answering:fresh and present_over_time(site:answering:fresh[89s])
               ),
               "answers", "no", "", ""
             )
@@ -319,17 +317,17 @@ groups:
               max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
               and on (namespace, env, environment, team) site:answering:fresh offset 75s
               unless on (namespace, env, environment, team) (
-                site:database_awaited and time() - timestamp(site:database_awaited) < 90
+                site:database_awaited and present_over_time(site:database_awaited[89s])
               ),
               "answers", "yes", "", ""
             )
           )
           and on (namespace, env, environment, team) (
-            max by (namespace, env, environment, team) (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+            max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             unless on (namespace, env, environment, team) (
               site_info
               unless on (namespace, env, environment, team, target_site) (
-                site:up:fresh and time() - timestamp(site:up:fresh) < 90
+                site:up:fresh and present_over_time(site:up:fresh[89s])
               )
             )
           )
@@ -341,7 +339,7 @@ groups:
         expr: >-
           (
             group by (namespace, env, environment, team) (
-              site:down_since_all_were:fresh and time() - timestamp(site:down_since_all_were:fresh) < 90
+              site:down_since_all_were:fresh and present_over_time(site:down_since_all_were:fresh[89s])
             )
             * on (namespace, env, environment, team) group_right ()
               group by (namespace, env, environment, team, answers) (ALERTS{alertname="SitesDown"})
@@ -352,13 +350,13 @@ groups:
                 label_replace(
                   (
                     ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                    and time() - timestamp(ha_open_outage_seconds) < 90
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
                   or (
                     timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
                     - (
                       ha_open_outage_start_timestamp_seconds{exported_service=""}
-                      and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                     )
                   ),
                   "target_site", "$1", "scope", "(.+)"
@@ -367,7 +365,7 @@ groups:
             )
             > on (namespace, env, environment, team) group_left (answers) topk by (namespace, env, environment, team) (
               1,
-              site:all_down_patience_seconds and time() - timestamp(site:all_down_patience_seconds) < 90
+              site:all_down_patience_seconds and present_over_time(site:all_down_patience_seconds[89s])
             )
           )
         keep_firing_for: 2m
@@ -409,21 +407,21 @@ groups:
           0 * group by (namespace, env, environment, team, target_site, answers) (ALERTS{alertname="SiteDown"})
           or on (namespace, env, environment, team, target_site) label_replace(
             (
-              ((site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0)
+              ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
               + on (namespace, env, environment, team) group_left ()
                 max by (namespace, env, environment, team) (site_down_objective_seconds)
             )
-            unless (site:answering:fresh and time() - timestamp(site:answering:fresh) < 90),
+            unless (site:answering:fresh and present_over_time(site:answering:fresh[89s])),
             "answers", "no", "", ""
           )
           or on (namespace, env, environment, team, target_site) label_replace(
             (
-              ((site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0)
+              ((site:up:fresh and present_over_time(site:up:fresh[89s])) == 0)
               + on (namespace, env, environment, team) group_left ()
                 max by (namespace, env, environment, team) (site_down_objective_seconds) + 75
             )
             and site:answering:fresh offset 75s
-            unless (site:database_awaited and time() - timestamp(site:database_awaited) < 90),
+            unless (site:database_awaited and present_over_time(site:database_awaited[89s])),
             "answers", "yes", "", ""
           )
 
@@ -436,13 +434,13 @@ groups:
               label_replace(
                 (
                   ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and time() - timestamp(ha_open_outage_seconds) < 90
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
                   - (
                     ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
                   )
                 ),
                 "target_site", "$1", "scope", "(.+)"
@@ -451,19 +449,19 @@ groups:
             > on (namespace, env, environment, team, target_site) group_left (answers)
               topk by (namespace, env, environment, team, target_site) (
                 1,
-                site:patience_seconds and time() - timestamp(site:patience_seconds) < 90
+                site:patience_seconds and present_over_time(site:patience_seconds[89s])
               )
           )
           and on (namespace, env, environment, team, target_site) (
-            site:active_down:fresh and time() - timestamp(site:active_down:fresh) < 90
+            site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
           )
           unless on (namespace, env, environment, team) (
             (
-              max by (namespace, env, environment, team) (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+              max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
                 site_info
                 unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and time() - timestamp(site:up:fresh) < 90
+                  site:up:fresh and present_over_time(site:up:fresh[89s])
                 )
               )
             )
@@ -522,7 +520,7 @@ groups:
                   )
                   and group by (namespace, env, environment, team, scope) (
                     ha_cause_level_info{cause_alert="SiteStandbyNotReady",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
+                    and present_over_time(ha_cause_level_info[89s])
                   ),
                   "target_site", "$1", "scope", "(.+)/provider"
                 )
@@ -532,7 +530,7 @@ groups:
             or (
               (
                 max by (namespace, env, environment, team, target_site) (
-                  site_check_up{check="provider"} and time() - timestamp(site_check_up) < 90
+                  site_check_up{check="provider"} and present_over_time(site_check_up[89s])
                 ) == 0
               )
               unless site:active:fresh
@@ -587,18 +585,18 @@ groups:
           (
             max by (namespace, env, environment, team) (
               max by (namespace, env, environment, team, scope) (
-                ha_service_up{service="site_path",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
               )
             ) == 0
           )
           unless on (namespace, env, environment, team) (
-            (site:active_down:fresh and time() - timestamp(site:active_down:fresh) < 90)
+            (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
             or (
-              max by (namespace, env, environment, team) (site:up:fresh and time() - timestamp(site:up:fresh) < 90) == 0
+              max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
                 site_info
                 unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and time() - timestamp(site:up:fresh) < 90
+                  site:up:fresh and present_over_time(site:up:fresh[89s])
                 )
               )
             )
@@ -633,18 +631,18 @@ groups:
           max by (namespace, env, environment, team, scope) (
             label_replace(
               ha_cause_info{service="site",scope="all",cause=~"resolver_silent|name_error",exported_service=""}
-              and time() - timestamp(ha_cause_info) < 90,
+              and present_over_time(ha_cause_info[89s]),
               "scope", "$1", "who", "(.+)"
             )
           )
           and (
             max by (namespace, env, environment, team, scope) (
-              ha_service_up{service="site_path",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
           and on (namespace, env, environment, team) (
             max by (namespace, env, environment, team, scope) (
-              ha_service_up{service="site_path",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1
           )
 
@@ -653,7 +651,7 @@ groups:
           site:resolver_fails:fresh
           or max by (namespace, env, environment, team, scope) (
             label_replace(
-              ha_cause_info{cause="name_server_fails",exported_service=""} and time() - timestamp(ha_cause_info) < 90,
+              ha_cause_info{cause="name_server_fails",exported_service=""} and present_over_time(ha_cause_info[89s]),
               "scope", "$1", "who", "(.+)"
             )
           )
@@ -686,14 +684,14 @@ groups:
           (
             (
               max by (namespace, env, environment, team, scope) (
-                ha_service_up{service="site_path",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
               ) == 0
             )
             unless site:resolver_fails:fresh
             unless on (namespace, env, environment, team) (
               max by (namespace, env, environment, team) (
                 max by (namespace, env, environment, team, scope) (
-                  ha_service_up{service="site_path",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
                 )
               ) == 0
             )
@@ -702,7 +700,7 @@ groups:
           or max by (namespace, env, environment, team, scope) (
             label_replace(
               ha_cause_info{cause=~"name_server_keeps_failed_site|name_server_lacks_name",exported_service=""}
-              and time() - timestamp(ha_cause_info) < 90,
+              and present_over_time(ha_cause_info[89s]),
               "scope", "$1", "who", "(.+)"
             )
           )
@@ -754,16 +752,16 @@ groups:
           unless (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 1
@@ -808,7 +806,7 @@ groups:
           min by (namespace, env, environment, team, service, scope) (
             (
               ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and time() - timestamp(ha_downtime_ratio) < 90
+              and present_over_time(ha_downtime_ratio[89s])
               unless on (namespace, env, environment, team, job, instance, scope) (
                 label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -824,14 +822,14 @@ groups:
             )
             or on (namespace, env, environment, team, service, scope) (
               ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and time() - timestamp(ha_downtime_ratio) < 90
+              and present_over_time(ha_downtime_ratio[89s])
             )
           )
           unless on (namespace, env, environment, team, service, scope) (
             (
               (
                 ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
                 unless on (namespace, env, environment, team, job, instance, scope) (
                   label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                   or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -847,7 +845,7 @@ groups:
               )
               or on (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
               )
             )
             unless ha_since_last_failure_seconds{exported_service=""} < 75
@@ -863,7 +861,7 @@ groups:
             min by (namespace, env, environment, team, target_site) (
               label_replace(
                 ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90,
+                and present_over_time(ha_downtime_ratio[89s]),
                 "target_site", "$1", "scope", "(.+)/public"
               )
             )
@@ -871,22 +869,22 @@ groups:
           )
           and (
             min by (namespace, env, environment, team, target_site) (
-              site_failure_low_ratio and time() - timestamp(site_failure_low_ratio) < 90
+              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
             ) > 0.05
           )
           unless (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -910,19 +908,19 @@ groups:
               max by (namespace, env, environment, team, scope) (
                 min by (namespace, env, environment, team, service, scope) (
                   ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                  and time() - timestamp(ha_downtime_ratio) < 90
+                  and present_over_time(ha_downtime_ratio[89s])
                   and on (namespace, env, environment, team, job, instance, service, scope)
                     ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
                 )
                 and on (namespace, env, environment, team, scope) (
                   (
-                    (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
+                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
                     and (
                       (
                         min by (namespace, env, environment, team, service, scope) (
                           (
                             ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and time() - timestamp(ha_downtime_ratio) < 90
+                            and present_over_time(ha_downtime_ratio[89s])
                             unless on (namespace, env, environment, team, job, instance, scope) (
                               label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                               or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -938,7 +936,7 @@ groups:
                           )
                           or on (namespace, env, environment, team, service, scope) (
                             ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and time() - timestamp(ha_downtime_ratio) < 90
+                            and present_over_time(ha_downtime_ratio[89s])
                           )
                         ) > 0.12
                       )
@@ -982,7 +980,7 @@ groups:
                         min by (namespace, env, environment, team, service, scope) (
                           (
                             ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and time() - timestamp(ha_downtime_ratio) < 90
+                            and present_over_time(ha_downtime_ratio[89s])
                             unless on (namespace, env, environment, team, job, instance, scope) (
                               label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                               or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -998,7 +996,7 @@ groups:
                           )
                           or on (namespace, env, environment, team, service, scope) (
                             ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and time() - timestamp(ha_downtime_ratio) < 90
+                            and present_over_time(ha_downtime_ratio[89s])
                           )
                         ) > 0.12
                       )
@@ -1025,8 +1023,8 @@ groups:
       - alert: SiteRequestsFail
         expr: >-
           (
-            (site:single_failures:ratio and time() - timestamp(site:single_failures:ratio) < 90)
-            or (site:often_down:ratio and time() - timestamp(site:often_down:ratio) < 90)
+            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"SitesDown|SiteOftenDown",alertstate="firing"}
@@ -1066,13 +1064,13 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, scope) (
             min by (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and time() - timestamp(ha_downtime_ratio) < 90
+              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
               and on (namespace, env, environment, team, job, instance, service, scope)
                 ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
             )
             and on (namespace, env, environment, team, scope) (
               (
-                (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
+                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
                 and (
                   (
                     max by (namespace, env, environment, team, service, scope) (
@@ -1123,19 +1121,19 @@ groups:
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                and time() - timestamp(ha_downtime_ratio) < 90
+                and present_over_time(ha_downtime_ratio[89s])
                 and on (namespace, env, environment, team, job, instance, service, scope)
                   ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
               )
               and on (namespace, env, environment, team, scope) (
                 (
-                  (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
+                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                   and (
                     (
                       min by (namespace, env, environment, team, service, scope) (
                         (
                           ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and time() - timestamp(ha_downtime_ratio) < 90
+                          and present_over_time(ha_downtime_ratio[89s])
                           unless on (namespace, env, environment, team, job, instance, scope) (
                             label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                             or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1151,7 +1149,7 @@ groups:
                         )
                         or on (namespace, env, environment, team, service, scope) (
                           ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and time() - timestamp(ha_downtime_ratio) < 90
+                          and present_over_time(ha_downtime_ratio[89s])
                         )
                       ) > 0.05
                     )
@@ -1221,19 +1219,19 @@ groups:
                 max by (namespace, env, environment, team, scope) (
                   min by (namespace, env, environment, team, service, scope) (
                     ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and present_over_time(ha_downtime_ratio[89s])
                     and on (namespace, env, environment, team, job, instance, service, scope)
                       ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.12
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
                       and (
                         (
                           min by (namespace, env, environment, team, service, scope) (
                             (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                               unless on (namespace, env, environment, team, job, instance, scope) (
                                 label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1249,7 +1247,7 @@ groups:
                             )
                             or on (namespace, env, environment, team, service, scope) (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                             )
                           ) > 0.12
                         )
@@ -1279,7 +1277,7 @@ groups:
                           min by (namespace, env, environment, team, service, scope) (
                             (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                               unless on (namespace, env, environment, team, job, instance, scope) (
                                 label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1295,7 +1293,7 @@ groups:
                             )
                             or on (namespace, env, environment, team, service, scope) (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                             )
                           ) > 0.12
                         )
@@ -1325,11 +1323,11 @@ groups:
       - alert: SiteCheckDown
         expr: >-
           (
-            (site:check_often_down:ratio and time() - timestamp(site:check_often_down:ratio) < 90)
+            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
             or (
               (
                 max by (namespace, env, environment, team, target_site, check) (
-                  site_check_up and time() - timestamp(site_check_up) < 90
+                  site_check_up and present_over_time(site_check_up[89s])
                 ) == 0
               )
               and on (namespace, env, environment, team, target_site, check) site_check_pages
@@ -1338,16 +1336,16 @@ groups:
           unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -1394,19 +1392,19 @@ groups:
                     max by (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, service, scope) (
                         ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                        and time() - timestamp(ha_downtime_ratio) < 90
+                        and present_over_time(ha_downtime_ratio[89s])
                         and on (namespace, env, environment, team, job, instance, service, scope)
                           ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
                       )
                       and on (namespace, env, environment, team, scope) (
                         (
-                          (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
+                          (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                           and (
                             (
                               min by (namespace, env, environment, team, service, scope) (
                                 (
                                   ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  and present_over_time(ha_downtime_ratio[89s])
                                   unless on (namespace, env, environment, team, job, instance, scope) (
                                     label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                     or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1422,7 +1420,7 @@ groups:
                                 )
                                 or on (namespace, env, environment, team, service, scope) (
                                   ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  and present_over_time(ha_downtime_ratio[89s])
                                 )
                               ) > 0.05
                             )
@@ -1454,7 +1452,7 @@ groups:
                               min by (namespace, env, environment, team, service, scope) (
                                 (
                                   ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  and present_over_time(ha_downtime_ratio[89s])
                                   unless on (namespace, env, environment, team, job, instance, scope) (
                                     label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                     or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1470,7 +1468,7 @@ groups:
                                 )
                                 or on (namespace, env, environment, team, service, scope) (
                                   ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and time() - timestamp(ha_downtime_ratio) < 90
+                                  and present_over_time(ha_downtime_ratio[89s])
                                 )
                               ) > 0.05
                             )
@@ -1502,7 +1500,7 @@ groups:
             )
             or (
               max by (namespace, env, environment, team, target_site, check, dependency) (
-                site_dependency_up and time() - timestamp(site_dependency_up) < 90
+                site_dependency_up and present_over_time(site_dependency_up[89s])
               ) == 0
             )
             or (
@@ -1512,7 +1510,7 @@ groups:
             or (
               0
               * max by (namespace, env, environment, team, target_site, check) (
-                site_check_cause_info{cause="address_fails"} and time() - timestamp(site_check_cause_info) < 90
+                site_check_cause_info{cause="address_fails"} and present_over_time(site_check_cause_info[89s])
               )
             )
           )
@@ -1521,16 +1519,16 @@ groups:
           unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -1578,20 +1576,20 @@ groups:
                     max by (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, service, scope) (
                         ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                        and time() - timestamp(ha_downtime_ratio) < 90
+                        and present_over_time(ha_downtime_ratio[89s])
                         and on (namespace, env, environment, team, job, instance, service, scope)
                           ha_cause_level_info{cause_alert="SiteCheckFailsOften",exported_service=""}
                       )
                       and on (namespace, env, environment, team, scope) (
                         (
-                          (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
+                          (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                           and (
                             (
                               (
                                 min by (namespace, env, environment, team, service, scope) (
                                   (
                                     ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    and present_over_time(ha_downtime_ratio[89s])
                                     unless on (namespace, env, environment, team, job, instance, scope) (
                                       label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                       or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1607,7 +1605,7 @@ groups:
                                   )
                                   or on (namespace, env, environment, team, service, scope) (
                                     ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    and present_over_time(ha_downtime_ratio[89s])
                                   )
                                 ) > 0.05
                               )
@@ -1647,7 +1645,7 @@ groups:
                                 min by (namespace, env, environment, team, service, scope) (
                                   (
                                     ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    and present_over_time(ha_downtime_ratio[89s])
                                     unless on (namespace, env, environment, team, job, instance, scope) (
                                       label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                       or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1663,7 +1661,7 @@ groups:
                                   )
                                   or on (namespace, env, environment, team, service, scope) (
                                     ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and time() - timestamp(ha_downtime_ratio) < 90
+                                    and present_over_time(ha_downtime_ratio[89s])
                                   )
                                 ) > 0.05
                               )
@@ -1698,18 +1696,18 @@ groups:
               unless on (namespace, env, environment, team, target_site) (
                 (
                   max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                     unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
                   )
                   or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                   )
                 ) == 0
@@ -1719,25 +1717,25 @@ groups:
               (
                 min by (namespace, env, environment, team, target_site, check) (
                   site_check_failure_low_ratio{check!~"public|provider"}
-                  and time() - timestamp(site_check_failure_low_ratio) < 90
+                  and present_over_time(site_check_failure_low_ratio[89s])
                 ) > 0.05
               )
               and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
               unless on (namespace, env, environment, team, target_site) (
                 (
                   max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                     unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
                   )
                   or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                   )
                 ) == 0
@@ -1788,19 +1786,19 @@ groups:
                 max by (namespace, env, environment, team, scope) (
                   min by (namespace, env, environment, team, service, scope) (
                     ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and time() - timestamp(ha_downtime_ratio) < 90
+                    and present_over_time(ha_downtime_ratio[89s])
                     and on (namespace, env, environment, team, job, instance, service, scope)
                       ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
                   )
                   and on (namespace, env, environment, team, scope) (
                     (
-                      (site:failing_again and time() - timestamp(site:failing_again) < 90) > 0.025
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                       and (
                         (
                           min by (namespace, env, environment, team, service, scope) (
                             (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                               unless on (namespace, env, environment, team, job, instance, scope) (
                                 label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1816,7 +1814,7 @@ groups:
                             )
                             or on (namespace, env, environment, team, service, scope) (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                             )
                           ) > 0.05
                         )
@@ -1848,7 +1846,7 @@ groups:
                           min by (namespace, env, environment, team, service, scope) (
                             (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                               unless on (namespace, env, environment, team, job, instance, scope) (
                                 label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
                                 or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
@@ -1864,7 +1862,7 @@ groups:
                             )
                             or on (namespace, env, environment, team, service, scope) (
                               ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and time() - timestamp(ha_downtime_ratio) < 90
+                              and present_over_time(ha_downtime_ratio[89s])
                             )
                           ) > 0.05
                         )
@@ -1931,18 +1929,18 @@ groups:
               * (
                 (
                   max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                     unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
                   )
                   or max by (namespace, env, environment, team, target_site) (
-                    label_replace(
+                    label_join(
                       ha_service_up{service="site",scope!="all",exported_service=""}
-                      and time() - timestamp(ha_service_up) < 90,
-                      "target_site", "$1", "scope", "(.+)"
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
                     )
                   )
                 ) == 1
@@ -1952,16 +1950,16 @@ groups:
           and on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 1
@@ -1970,9 +1968,9 @@ groups:
             (
               (
                 group by (namespace, env, environment, team, target_site) (
-                  site_check_failure_info{check!~"public|provider",reason=~"connect_timeout|unreachable"}
+                  site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                   or (
-                    site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                    site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                     and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
                   )
                 )
@@ -1981,22 +1979,22 @@ groups:
                 )
                 unless on (namespace, env, environment, team, target_site) (
                   (
-                    site_check_failure_info{check!~"public|provider",reason!~"connect_.*|unreachable"}
-                    and time() - timestamp(site_check_failure_info) < 90
+                    site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                    and present_over_time(site_check_failure_info[89s])
                   )
                   or (
                     max by (namespace, env, environment, team, job, instance, target_site) (
-                      site_check_last_success_timestamp_seconds{check!~"public|provider"}
-                      and time() - timestamp(site_check_last_success_timestamp_seconds) < 90
+                      site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                      and present_over_time(site_check_last_success_timestamp_seconds[89s])
                     )
                     unless (
                       max by (namespace, env, environment, team, job, instance, target_site) (
-                        site_check_last_success_timestamp_seconds{check!~"public|provider"} - 15
+                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
                       )
                       <= max by (namespace, env, environment, team, job, instance, target_site) (
-                        site_check_last_success_timestamp_seconds{check!~"public|provider"}
+                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
                         and on (namespace, env, environment, team, job, instance, target_site, check)
-                          site_check_failure_info{check!~"public|provider",reason=~"connect_.*|unreachable"}
+                          site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
                       )
                     )
                   )
@@ -2008,13 +2006,13 @@ groups:
                 )
                 and on (namespace, env, environment, team, target_site)
                   group by (namespace, env, environment, team, scope, target_site) (
-                    label_replace(
+                    label_join(
                       ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                      and time() - timestamp(ha_cause_info) < 90,
-                      "target_site", "$1", "who", "(.+)"
+                      and present_over_time(ha_cause_info[89s]),
+                      "target_site", "", "who"
                     )
                   )
-                unless on (namespace, env, environment, team, target_site) site_check_up{check!~"public|provider"}
+                unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
               )
             )
             unless on (namespace, env, environment, team, target_site) (
@@ -2022,18 +2020,18 @@ groups:
                 (
                   (
                     postgres_ha_member_state{state=~"primary|read_only|standby"}
-                    and time() - timestamp(postgres_ha_member_state) < 90
+                    and present_over_time(postgres_ha_member_state[89s])
                   ) == 1
                 )
-                or (postgres_ha_etcd_up and time() - timestamp(postgres_ha_etcd_up) < 90) == 1
+                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
                 or (
                   redis_sentinel_node_site_info
                   and on (namespace, env, environment, team, master_name, node) (
-                    (redis_sentinel_node_up and time() - timestamp(redis_sentinel_node_up) < 90) == 1
+                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                   )
                 )
               )
-              or (site_observer_info and time() - timestamp(site_observer_info) < 90)
+              or (site_observer_info and present_over_time(site_observer_info[89s]))
             )
           )
 
@@ -2053,7 +2051,7 @@ groups:
               or site_check_last_success_timestamp_seconds{check="public"}
             )
             - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
-              site:unreached_since_timestamp_seconds and time() - timestamp(site:unreached_since_timestamp_seconds) < 90
+              site:unreached_since_timestamp_seconds and present_over_time(site:unreached_since_timestamp_seconds[89s])
             )
           ) > 30
         keep_firing_for: 3m
@@ -2084,22 +2082,22 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team, target_site, address) (
-              site_address_up and time() - timestamp(site_address_up) < 90
+              site_address_up and present_over_time(site_address_up[89s])
             ) == 0
           )
           unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -2136,16 +2134,16 @@ groups:
           and (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -2153,16 +2151,16 @@ groups:
           and on (namespace, env, environment, team) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 1
@@ -2191,23 +2189,23 @@ groups:
       - record: site:paging_check_unknown
         expr: >-
           group by (namespace, env, environment, team, target_site, check, is) (
-            site_check_cause_info and time() - timestamp(site_check_cause_info) < 90
+            site_check_cause_info and present_over_time(site_check_cause_info[89s])
             and on (namespace, env, environment, team, target_site, check) site_check_pages
           )
           unless on (namespace, env, environment, team, target_site, check) site_check_up
           unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -2219,12 +2217,12 @@ groups:
           (
             max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
             unless on (namespace, env, environment, team, scope) (
-              ha_service_up{service="site",exported_service=""} and time() - timestamp(ha_service_up) < 90
+              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
             )
           )
           or label_replace(
             count by (namespace, env, environment, team) (
-              site:paging_check_unknown and time() - timestamp(site:paging_check_unknown) < 90
+              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
             ),
             "scope", "none", "", ""
           )
@@ -2524,15 +2522,15 @@ groups:
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
                 ha_open_outage_seconds{service="site",scope="all",exported_service=""}
-                and time() - timestamp(ha_open_outage_seconds) < 90
+                and present_over_time(ha_open_outage_seconds[89s])
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="site",scope="all",exported_service=""} and time() - timestamp(ha_service_up) < 90
+                  ha_service_up{service="site",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               )
             )
-            or (site:last_outage_low_seconds and time() - timestamp(site:last_outage_low_seconds) < 90)
+            or (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
@@ -2565,7 +2563,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, target_site) (
-              site_check_duration_seconds{check="public"} and time() - timestamp(site_check_duration_seconds) < 90
+              site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
             )
             > on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (site_slow_objective_seconds)
@@ -2573,16 +2571,16 @@ groups:
           unless (
             (
               max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
                 unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
               )
               or max by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and time() - timestamp(ha_service_up) < 90,
-                  "target_site", "$1", "scope", "(.+)"
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
                 )
               )
             ) == 0
@@ -2674,7 +2672,7 @@ groups:
           or (
             max by (namespace, env, environment, team, resolver, target_site) (site_dns_active == 1)
             and on (namespace, env, environment, team, resolver) label_replace(
-              ha_cause_info{cause="name_server_disagrees",exported_service=""} and time() - timestamp(ha_cause_info) < 90,
+              ha_cause_info{cause="name_server_disagrees",exported_service=""} and present_over_time(ha_cause_info[89s]),
               "resolver", "$1", "who", "(.+)"
             )
           )
@@ -2699,8 +2697,7 @@ groups:
 
       - alert: SiteAnchorDown
         expr: >-
-          max by (namespace, env, environment, team, anchor) (site_anchor_up and time() - timestamp(site_anchor_up) < 90)
-          == 0
+          max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
         for: 1h
         keep_firing_for: 2m
         labels:
@@ -2724,7 +2721,7 @@ groups:
       - alert: SiteCheckUnknown
         expr: >-
           max by (namespace, env, environment, team, target_site, check, reason) (
-            site_check_failure_info{check!="public"} and time() - timestamp(site_check_failure_info) < 90
+            site_check_failure_info{check!="public"} and present_over_time(site_check_failure_info[89s])
           )
           unless on (namespace, env, environment, team, target_site, check) site_check_up
           unless on (namespace, env, environment, team, target_site, check) (
@@ -2757,7 +2754,7 @@ groups:
       - alert: SiteVpnUnwatched
         expr: >-
           max by (namespace, env, environment, team, job, instance) (
-            site_wireguard_source_up and time() - timestamp(site_wireguard_source_up) < 90
+            site_wireguard_source_up and present_over_time(site_wireguard_source_up[89s])
           ) == 0
         for: 5m
         keep_firing_for: 2m
@@ -2848,7 +2845,7 @@ groups:
           label_replace(
             group by (namespace, env, environment, team, scope) (
               ha_cause_level_info{cause_alert="SiteNeedsAttention",exported_service=""}
-              and time() - timestamp(ha_cause_level_info) < 90
+              and present_over_time(ha_cause_level_info[89s])
             )
             or (
               group by (namespace, env, environment, team, scope) (
@@ -2856,7 +2853,7 @@ groups:
                 unless on (namespace, env, environment, team, scope, cause_alert) (
                   group by (namespace, env, environment, team, scope, cause_alert) (
                     ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
-                    and time() - timestamp(ha_cause_level_info) < 90
+                    and present_over_time(ha_cause_level_info[89s])
                   )
                   or label_replace(
                     label_replace(
@@ -2870,7 +2867,7 @@ groups:
               and on (namespace, env, environment, team, scope) (
                 group by (namespace, env, environment, team, scope, cause_alert) (
                   ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
-                  and time() - timestamp(ha_cause_level_info) < 90
+                  and present_over_time(ha_cause_level_info[89s])
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
@@ -2888,7 +2885,7 @@ groups:
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"site|site_path|site_check",cause_level!="note",cause_alert!~"SiteNeedsAttention",exported_service=""}
-                and time() - timestamp(ha_cause_level_info) < 90
+                and present_over_time(ha_cause_level_info[89s])
                 unless (
                   (
                     ha_cause_level_info{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail",exported_service=""}
@@ -2998,93 +2995,100 @@ groups:
       - record: ha_active
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_active{exported_service=~"site|site_path"} and time() - timestamp(ha_active) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_active{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_info{exported_service=~"site|site_path"} and time() - timestamp(ha_cause_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_info{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_cause_level_info
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_cause_level_info{exported_service=~"site|site_path"} and time() - timestamp(ha_cause_level_info) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_cause_level_info{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_downtime_ratio
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_downtime_ratio{exported_service=~"site|site_path"} and time() - timestamp(ha_downtime_ratio) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_downtime_ratio{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_seconds{exported_service=~"site|site_path"} and time() - timestamp(ha_open_outage_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_open_outage_start_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_open_outage_start_timestamp_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_open_outage_start_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_recent_outages
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_recent_outages{exported_service=~"site|site_path"} and time() - timestamp(ha_recent_outages) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_recent_outages{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_recent_outages{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_rto_objective_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_rto_objective_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_rto_objective_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_rto_objective_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_service_up
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_service_up{exported_service=~"site|site_path"} and time() - timestamp(ha_service_up) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_service_up{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_since_last_failure_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_since_last_failure_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_since_last_failure_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_since_last_failure_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
@@ -3096,48 +3100,49 @@ groups:
       - record: ha_failovers_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_failovers_total{exported_service=~"site|site_path"} and time() - timestamp(ha_failovers_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_failovers_total{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_end_timestamp_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_end_timestamp_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_last_outage_end_timestamp_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_last_outage_low_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_last_outage_low_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_last_outage_low_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_look_interval_seconds{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_look_interval_seconds) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )
 
       - record: ha_unavailable_seconds_total
         expr: >-
           max without (exported_service) (
-            label_replace(
-              ha_unavailable_seconds_total{exported_service=~"site|site_path"}
-              and time() - timestamp(ha_unavailable_seconds_total) < 90,
-              "service", "$1", "exported_service", "(.+)"
+            label_join(
+              ha_unavailable_seconds_total{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
+              "service", "", "exported_service"
             )
           )

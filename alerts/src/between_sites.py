@@ -2,7 +2,7 @@
 from rule import Rule, record, threshold
 
 # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-_VERDICTS = 'label_replace(fresh(ha_service_up{service="site",scope!="all"}), "target_site", "$1", "scope", "(.+)")'
+_VERDICTS = 'label_join(fresh(ha_service_up{service="site",scope!="all"}), "target_site", "", "scope")'
 SITE_UP = f"""(
     max by (target_site) ({_VERDICTS} unless on (job, instance, target_site) site_observer_info)
     or max by (target_site) ({_VERDICTS}))"""
@@ -15,13 +15,13 @@ SERVERS_RESPOND = """group by (target_site) (
     redis_sentinel_node_site_info and on (master_name, node)
     fresh(redis_sentinel_node_up) == 1)"""
 # The clusters whose leader is on a site where nothing responds.
-SILENT_LEADERS = """group by (scope, target_site) (label_replace(
-    fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "$1", "who", "(.+)"))"""
-CHECKS_PASS = 'group by (target_site) (fresh(site_check_up{check!~"public|provider"}) == 1)'
+SILENT_LEADERS = """group by (scope, target_site) (label_join(
+    fresh(ha_cause_info{service="postgres",cause="site_silent"}), "target_site", "", "who"))"""
+# The user's own checks of a site usually go through the link.
+_OWN = 'check!="public",check!="provider"'
+CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
 
-# The user's own checks of a site usually go through the link.
-_OWN = 'check!~"public|provider"'
 _NO_RESPONSE = "connect_.*|unreachable"
 _SILENT_CHECKS = f'site_check_failure_info{{{_OWN},reason=~"{_NO_RESPONSE}"}}'
 _PASSED = f"site_check_last_success_timestamp_seconds{{{_OWN}}}"

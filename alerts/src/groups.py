@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from floors import TUNED_ALERTS
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
-from rewrite import Rewriter
+from rewrite import WAS_RENAMED, Rewriter
 from rule import FOR_ALERTMANAGER, P0, P1, SEVERITIES, Alert, Named, Rule, RuleFile, Threshold, record
 from settings import EXPORTERS, LINKS, Settings
 
@@ -218,8 +218,8 @@ def _corrected_copies(compiler: Compiler, parts: list[tuple[str, list[Compiled]]
     for interval, part in sorted(parts, key=lambda one: one[0] == file.interval):
         read = {name for rule in part for name in names_in(rule.expr) | rule.queried if name.startswith("ha_")}
         intervals |= dict.fromkeys(read, interval if interval == file.interval else NORMAL_INTERVAL)
-    copies = [compiler.compile(record(name, f"""max without (exported_service) (label_replace(
-                  fresh({name}{{exported_service=~"{file.services}"}}), "service", "$1", "exported_service", "(.+)"))"""))
+    copies = [compiler.compile(record(name, f"""max without (exported_service) (label_join(
+                  fresh({name}{{{WAS_RENAMED},exported_service=~"{file.services}"}}), "service", "", "exported_service"))"""))
               for name in sorted(intervals)]
     return _arranged(f"{file.group}-renamed-labels", file, copies, [(intervals[copy.name], [copy]) for copy in copies], """
         These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record

@@ -125,9 +125,9 @@ RULES: list[Rule] = [
     define(
         "redis:silent_masters",
         expr="""
-            redis:master_site unless on (scope, target_site) label_replace(
+            redis:master_site unless on (scope, target_site) label_join(
               redis_sentinel_node_site_info and on (job, instance, master_name, node) redis_sentinel_node_up == 1,
-              "scope", "$1", "master_name", "(.+)")"""),
+              "scope", "", "master_name")"""),
     *behind_link("redis", "redis:silent_masters"),
     record(
         "redis:lost_with_its_site",

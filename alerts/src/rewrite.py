@@ -18,6 +18,7 @@ Expressions may use the following beyond PromQL:
 from __future__ import annotations
 
 import json
+import math
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
@@ -31,12 +32,10 @@ KEPT, ANY_ENVIRONMENT = "KEPT", "ANY_ENVIRONMENT"
 SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "month:target_ratio"}
 # Recorded series whose environment is read from the label series_key: see all_sites.py.
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
-MACROS = {
-    # A sample that is never marked stale, as behind a broken link between sites, stays visible for five minutes.
-    "fresh": "{series} and time() - timestamp({name}) < scalar({prefix}:freshness_seconds)",
-    "true_time": """{series} - on (job, instance) group_left ()
-        (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}""",
-}
+TRUE_TIME = """{series} - on (job, instance) group_left ()
+    (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
+WAS_RENAMED = Matcher("exported_service", "!=", '""')
+LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
 
 
 class Shape(NamedTuple):
@@ -140,9 +139,10 @@ class Rewriter:
             if node.inner.name in self.named and not self.named[node.inner.name].recorded:
                 raise ValueError(f"{node.inner.name} has no past, because it is not recorded")
             return node
-        if isinstance(node, Call) and node.function in MACROS:
-            series = one_line(node.arguments[0])
-            return self.expand(parse(MACROS[node.function].format(series=series, name=series.partition("{")[0], prefix=self.prefix)))
+        if isinstance(node, Call) and node.function == "fresh":
+            return self._fresh(node.arguments[0])
+        if isinstance(node, Call) and node.function == "true_time":
+            return self.expand(parse(TRUE_TIME.format(series=one_line(node.arguments[0]))))
         if isinstance(node, Selector) and node.name in self.thresholds:
             return Literal(f"{self.thresholds[node.name]:.12g}")
         if isinstance(node, Selector) and node.name in self.named and self.named[node.name].inlined:
@@ -154,10 +154,22 @@ class Rewriter:
         is_constant = isinstance(node, Call) and node.function == "scalar" and isinstance(node.arguments[0], Literal)
         return node.arguments[0] if is_constant and isinstance(node, Call) else node
 
+    def _fresh(self, series: Node) -> Node:
+        """A sample that is never marked stale, as behind a broken link between sites, stays visible for five minutes.
+
+        A range costs Prometheus less than arithmetic on timestamps. Prometheus 2 includes its beginning, so it is a second shorter
+        than the threshold. It repeats only a matcher that normally selects nothing."""
+        if not isinstance(series, Selector):
+            raise ValueError(f"fresh() needs a series, not {one_line(series)}")
+        seconds = min(self.thresholds[f"{self.prefix}:freshness_seconds"], LONGEST_FRESHNESS_SECONDS)
+        wider = replace(series, matchers=(WAS_RENAMED,) if WAS_RENAMED in series.matchers else ())
+        return Binary("and", series, Call("present_over_time", (Shifted(wider, f"[{max(math.ceil(seconds) - 1, 1)}s]"),)))
+
     def select(self, node: Node, only_time_is_read: bool = False) -> Node:
         """Adds the user's matchers, and replaces KEPT and the labels that Prometheus renames."""
-        is_timestamp = isinstance(node, Call) and node.function == "timestamp"
-        node = _map_children(node, lambda child: self.select(child, is_timestamp))
+        reads_only_time = isinstance(node, Call) and node.function in ("timestamp", "present_over_time")
+        passes_it_on = only_time_is_read and isinstance(node, Shifted)
+        node = _map_children(node, lambda child: self.select(child, reads_only_time or passes_it_on))
         if isinstance(node, (Aggregation, Binary)):
             # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
             replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint", "exported_endpoint")}
