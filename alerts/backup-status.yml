@@ -196,6 +196,74 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"backup"}
+            or ha_look_interval_seconds{service=~"backup",exported_scope!="",exported_service=""}
+            or backup_place_state{exported_place!=""}
+            or backup_place_state{exported_target_site!=""}
+            or backup_place_state{exported_state!=""}
+            or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
+            or backup_retention_objective_seconds{exported_backup!=""}
+            or backup_drill_age_objective_seconds{exported_drill!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: backup
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy.
+      - alert: ServiceNameConflict
+        expr: >-
+          group by (namespace, env, environment, team, backup) (
+            max by (namespace, env, environment, team, backup, place, target_site) (
+              min_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+            > min by (namespace, env, environment, team, backup, place, target_site) (
+              max_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
+            )
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: backup
+          site: all
+        annotations:
+          summary: "{{ $labels.backup }}: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: backup-status-tickets
+    interval: 30s
+    rules:
       - alert: BackupDrillFailed
         expr: max by (namespace, env, environment, team, drill) (backup_drill_success{drill!=""}) == 0
         for: 1m
@@ -318,71 +386,6 @@ groups:
           description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"backup"}
-            or ha_look_interval_seconds{service=~"backup",exported_scope!="",exported_service=""}
-            or backup_place_state{exported_place!=""}
-            or backup_place_state{exported_target_site!=""}
-            or backup_place_state{exported_state!=""}
-            or ha_cause_level_info{service="backup",exported_scope!="",exported_service=""}
-            or backup_retention_objective_seconds{exported_backup!=""}
-            or backup_drill_age_objective_seconds{exported_drill!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: backup
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Exporters of one place find the same size at some time of a day, even if one of them sees a delayed copy.
-      - alert: ServiceNameConflict
-        expr: >-
-          group by (namespace, env, environment, team, backup) (
-            max by (namespace, env, environment, team, backup, place, target_site) (
-              min_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
-            )
-            > min by (namespace, env, environment, team, backup, place, target_site) (
-              max_over_time(backup_place_bytes[1d]) and (backup_place_bytes and backup_place_bytes offset 1d)
-            )
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: backup
-          site: all
-        annotations:
-          summary: "{{ $labels.backup }}: exporters use this name for different servers"
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-

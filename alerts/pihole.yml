@@ -85,44 +85,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A state counts if every exporter that sees the Pi-hole reports it.
-      - alert: PiholeDown
-        expr: >-
-          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
-          unless on (namespace, env, environment, team, pihole) (
-            min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
-            ) == 1
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, state)
-            (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
-            present_over_time(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
-            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start pihole-FTL.
-            hung: it accepts connections and does not respond. host_down: the machine or its network is down.
-            dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects the
-            exporter.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # pihole:recent_failure_seconds = 75.
       - record: pihole:failing_again
@@ -179,6 +141,405 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholesOftenDown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An unknown Pi-hole is a ticket if its failure would be one.
+      - record: pihole:only_defective
+        expr: >-
+          group by (namespace, env, environment, team, scope) (
+            ha_cause_level_info{service="dns",cause_level="defect",exported_service=""}
+            and present_over_time(ha_cause_level_info[89s])
+          )
+          unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
+            ha_cause_level_info{cause_alert="PiholeNobodyLooking",exported_service=""}
+            and present_over_time(ha_cause_level_info[89s])
+          )
+
+      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
+      - alert: PiholeNobodyLooking
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_look_interval_seconds{service="dns",exported_service=""}
+            )
+            unless max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
+            )
+            unless on (namespace, env, environment, team, scope) (
+              label_replace(
+                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
+                "scope", "$1", "pihole", "(.+)"
+              )
+              or label_replace(
+                max by (namespace, env, environment, team) (
+                  max by (namespace, env, environment, team, pihole) (
+                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
+                  )
+                ),
+                "scope", "all", "", ""
+              )
+            )
+            unless on (namespace, env, environment, team, scope) pihole:only_defective
+          )
+          or (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_look_interval_seconds{service="dns_route",exported_service=""}
+            )
+            unless on (namespace, env, environment, team, scope) label_replace(
+              pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s]),
+              "scope", "$1", "route", "(.+)"
+            )
+            unless on (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
+            )
+            and on (namespace, env, environment, team)
+              max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
+            humanizeDuration }}{{ range printf "group by (is, who)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
+            observed.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNobodyLooking.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: pihole:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team) (
+            label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+          == count by (namespace, env, environment, team) (up{job="pihole"})
+
+      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # pihole:shared_address_seconds = 900.
+      - alert: PiholeNoExporter
+        expr: >-
+          (
+            (
+              group by (namespace, env, environment, team) (
+                last_over_time(pihole_drift_objective_seconds[1d])
+                unless on (job, instance) (
+                  pihole_drift_objective_seconds
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (pihole_drift_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                pihole_drift_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="pihole"}
+                  and on (namespace, env, environment, team, job, instance)
+                    last_over_time(pihole_drift_objective_seconds[1d])
+                )
+              )
+            )
+            or (
+              group by (namespace, env, environment, team) (up{job="pihole"})
+              unless on (namespace, env, environment, team) (up{job="pihole"} == 1 or pihole_drift_objective_seconds)
+            )
+            or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
+          )
+          unless pihole:exporters_out_of_reach
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: dns
+          site: all
+          job: pihole
+        annotations:
+          summary: "pihole: no exporter responds"
+          description: >-
+            Prometheus cannot scrape any exporter of this kind, or has no target for it. The Pi-holes are not monitored, and
+            no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
+            or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
+            or pihole_config_drift_items{exported_component!=""}
+            or pihole_config_drift_items{exported_reference!=""}
+            or pihole_lists{exported_enabled!=""}
+            or pihole_lists{exported_status!=""}
+            or pihole_api_endpoint_up{exported_path!=""}
+            or pihole_dns_up{exported_pihole!=""}
+            or pihole_state{exported_state!=""}
+            or pihole_degraded{exported_reason!=""}
+            or pihole_route_dns_up{exported_route!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
+      # outage. Thresholds: pihole:event_window_seconds = 3600.
+      - record: pihole:last_outage_low_seconds
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_low_seconds{service="dns",scope="all",exported_service=""}
+              and (
+                (
+                  time()
+                  - (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                ) < 3600
+              )
+            )
+            or (
+              0 * ha_look_interval_seconds{service="dns",scope="all",exported_service=""}
+              and on (namespace, env, environment, team, job, instance, service, scope) (
+                (
+                  0 * ha_look_interval_seconds{exported_service=""}
+                  + on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      (
+                        sentinel_exporter_start_time_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or sentinel_exporter_start_time_seconds
+                      or (
+                        (
+                          process_start_time_seconds{job="pihole"}
+                          - on (namespace, env, environment, team, job, instance) group_left ()
+                            max by (namespace, env, environment, team, job, instance) (
+                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                            )
+                        )
+                        or process_start_time_seconds{job="pihole"}
+                      )
+                    )
+                )
+                < on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (
+                      ha_last_outage_start_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                  )
+              )
+            )
+          )
+
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series.
+      - record: pihole:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{exported_service=""}
+          )
+          and (
+            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+            )
+          )
+          and (
+            pihole:last_outage_low_seconds offset 90s
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+            )
+          )
+
+      # The shared series also report an outage while the Pi-holes resolve but do not block. PiholeBlockingOff and
+      # PiholeFilteringBroken cover that case.
+      - record: pihole:none_resolves_since
+        expr: >-
+          (
+            pihole:none_resolves_since
+            or (
+              (
+                max by (namespace, env, environment, team) (last_over_time(pihole_resolving[90s])) == 0
+                or max by (namespace, env, environment, team) (last_over_time(pihole_route_dns_up[90s])) == 0
+              )
+              + time()
+            )
+          )
+          and (
+            max by (namespace, env, environment, team) (last_over_time(pihole_resolving[90s])) == 0
+            or max by (namespace, env, environment, team) (last_over_time(pihole_route_dns_up[90s])) == 0
+          )
+
+      # The length of the current episode. Earlier ones are not added. Thresholds: pihole:step_seconds = 15.
+      - record: pihole:none_resolves_seconds
+        expr: time() - (pihole:none_resolves_since and present_over_time(pihole:none_resolves_since[89s])) + 15
+
+      # Thresholds: pihole:event_window_seconds = 3600.
+      - alert: PiholeRtoMissed
+        expr: >-
+          (
+            (
+              (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_open_outage_seconds{service="dns",scope="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
+                and (
+                  max by (namespace, env, environment, team, service, scope) (
+                    ha_service_up{service="dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
+                  ) == 0
+                )
+              )
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+              )
+            )
+            or (
+              (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+              )
+            )
+            or (
+              max_over_time(pihole:last_outage_low_seconds[1h])
+              and time() - max_over_time(pihole:missed_outage_end_timestamp_seconds[1h]) < 3600
+            )
+          )
+          and on (namespace, env, environment, team) (
+            max_over_time(pihole:none_resolves_seconds[70m])
+            >= on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+              )
+            )
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective"
+          description: >-
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and no
+            name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for reporting.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeRtoMissed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: pihole-tickets
+    interval: 30s
+    rules:
+      # A state counts if every exporter that sees the Pi-hole reports it.
+      - alert: PiholeDown
+        expr: >-
+          max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
+          unless on (namespace, env, environment, team, pihole) (
+            min by (namespace, env, environment, team, pihole, state) (
+              pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
+            ) == 1
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, state)
+            (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
+            present_over_time(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
+            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
+            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start pihole-FTL.
+            hung: it accepts connections and does not respond. host_down: the machine or its network is down.
+            dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects the
+            exporter.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -387,155 +748,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An unknown Pi-hole is a ticket if its failure would be one.
-      - record: pihole:only_defective
-        expr: >-
-          group by (namespace, env, environment, team, scope) (
-            ha_cause_level_info{service="dns",cause_level="defect",exported_service=""}
-            and present_over_time(ha_cause_level_info[89s])
-          )
-          unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
-            ha_cause_level_info{cause_alert="PiholeNobodyLooking",exported_service=""}
-            and present_over_time(ha_cause_level_info[89s])
-          )
-
-      # PiholeBlockingUnknown covers a Pi-hole that is known to resolve.
-      - alert: PiholeNobodyLooking
-        expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="dns",exported_service=""}
-            )
-            unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-            unless on (namespace, env, environment, team, scope) (
-              label_replace(
-                max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
-                "scope", "$1", "pihole", "(.+)"
-              )
-              or label_replace(
-                max by (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team, pihole) (
-                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                  )
-                ),
-                "scope", "all", "", ""
-              )
-            )
-            unless on (namespace, env, environment, team, scope) pihole:only_defective
-          )
-          or (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="dns_route",exported_service=""}
-            )
-            unless on (namespace, env, environment, team, scope) label_replace(
-              pihole_route_dns_up and present_over_time(pihole_route_dns_up[89s]),
-              "scope", "$1", "route", "(.+)"
-            )
-            unless on (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-            and on (namespace, env, environment, team)
-              max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
-            humanizeDuration }}{{ range printf "group by (is, who)
-            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
-            observed.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNobodyLooking.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
-      - record: pihole:exporters_out_of_reach
-        expr: >-
-          count by (namespace, env, environment, team) (
-            label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
-            )
-          )
-          == count by (namespace, env, environment, team) (up{job="pihole"})
-
-      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
-      # pihole:shared_address_seconds = 900.
-      - alert: PiholeNoExporter
-        expr: >-
-          (
-            (
-              group by (namespace, env, environment, team) (
-                last_over_time(pihole_drift_objective_seconds[1d])
-                unless on (job, instance) (
-                  pihole_drift_objective_seconds
-                  unless on (job, instance) (
-                    up == 0
-                    or (
-                      (
-                        300
-                        * count_over_time(
-                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (pihole_drift_objective_seconds)) > 1)[1d:5m]
-                        )
-                      ) > 900
-                    )
-                  )
-                )
-              )
-              unless on (namespace, env, environment, team) (
-                pihole_drift_objective_seconds
-                or (
-                  sentinel_exporter_build_info{job="pihole"}
-                  and on (namespace, env, environment, team, job, instance)
-                    last_over_time(pihole_drift_objective_seconds[1d])
-                )
-              )
-            )
-            or (
-              group by (namespace, env, environment, team) (up{job="pihole"})
-              unless on (namespace, env, environment, team) (up{job="pihole"} == 1 or pihole_drift_objective_seconds)
-            )
-            or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
-          )
-          unless pihole:exporters_out_of_reach
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: dns
-          site: all
-          job: pihole
-        annotations:
-          summary: "pihole: no exporter responds"
-          description: >-
-            Prometheus cannot scrape any exporter of this kind, or has no target for it. The Pi-holes are not monitored, and
-            no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: PiholeReloadFailed
         expr: >-
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
@@ -604,218 +816,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
-            or ha_look_interval_seconds{service=~"dns|dns_route|dns_redundancy",exported_scope!="",exported_service=""}
-            or pihole_config_drift_items{exported_component!=""}
-            or pihole_config_drift_items{exported_reference!=""}
-            or pihole_lists{exported_enabled!=""}
-            or pihole_lists{exported_status!=""}
-            or pihole_api_endpoint_up{exported_path!=""}
-            or pihole_dns_up{exported_pihole!=""}
-            or pihole_state{exported_state!=""}
-            or pihole_degraded{exported_reason!=""}
-            or pihole_route_dns_up{exported_route!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: pihole-2
-    interval: 15s
-    rules:
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: pihole:event_window_seconds = 3600.
-      - record: pihole:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_low_seconds{service="dns",scope="all",exported_service=""}
-              and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                  )
-                ) < 3600
-              )
-            )
-            or (
-              0 * ha_look_interval_seconds{service="dns",scope="all",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
-                (
-                  0 * ha_look_interval_seconds{exported_service=""}
-                  + on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="pihole"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="pihole"}
-                      )
-                    )
-                )
-                < on (namespace, env, environment, team, service, scope) group_left ()
-                  max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                  )
-              )
-            )
-          )
-
-      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
-      # exporters' series.
-      - record: pihole:missed_outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
-          and (
-            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-            )
-          )
-          and (
-            pihole:last_outage_low_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-            )
-          )
-
-      # The shared series also report an outage while the Pi-holes resolve but do not block. PiholeBlockingOff and
-      # PiholeFilteringBroken cover that case.
-      - record: pihole:none_resolves_since
-        expr: >-
-          (
-            pihole:none_resolves_since
-            or (
-              (
-                max by (namespace, env, environment, team) (last_over_time(pihole_resolving[90s])) == 0
-                or max by (namespace, env, environment, team) (last_over_time(pihole_route_dns_up[90s])) == 0
-              )
-              + time()
-            )
-          )
-          and (
-            max by (namespace, env, environment, team) (last_over_time(pihole_resolving[90s])) == 0
-            or max by (namespace, env, environment, team) (last_over_time(pihole_route_dns_up[90s])) == 0
-          )
-
-      # The length of the current episode. Earlier ones are not added. Thresholds: pihole:step_seconds = 15.
-      - record: pihole:none_resolves_seconds
-        expr: time() - (pihole:none_resolves_since and present_over_time(pihole:none_resolves_since[89s])) + 15
-
-      # Thresholds: pihole:event_window_seconds = 3600.
-      - alert: PiholeRtoMissed
-        expr: >-
-          (
-            (
-              (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_open_outage_seconds{service="dns",scope="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ) == 0
-                )
-              )
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-              )
-            )
-            or (
-              (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-              )
-            )
-            or (
-              max_over_time(pihole:last_outage_low_seconds[1h])
-              and time() - max_over_time(pihole:missed_outage_end_timestamp_seconds[1h]) < 3600
-            )
-          )
-          and on (namespace, env, environment, team) (
-            max_over_time(pihole:none_resolves_seconds[70m])
-            >= on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-              )
-            )
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective"
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and no
-            name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -455,6 +455,75 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
+      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
+      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      - alert: PostgresSplitBrain
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_split_brain_seconds_total{service="postgres",exported_service=""}
+                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
+              ) > 0
+            )
+            or (
+              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
+                  )
+                  or time() - process_start_time_seconds{job="postgres-ha"}
+                ) < 300
+              )
+            )
+            or (
+              ha_split_brain{service="postgres",exported_service=""} == 1
+              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
+            )
+          )
+          unless on (namespace, env, environment, team, scope) label_replace(
+            (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
+              ) <= 1
+            )
+            unless (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
+              ) == 1
+            ),
+            "scope", "$1", "pg_cluster", "(.+)"
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }}
+            of the last five minutes{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
+            histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and
+            how to save its data.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # Routes that fail although the leader is up. Only an exporter that reaches the leader can distinguish a broken route
       # from its own network. HAProxy also needs a moment after the leader has returned. Thresholds:
       # postgres:route_patience_seconds = 30.
@@ -638,343 +707,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
-      - alert: PostgresReadRouteDown
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_open_outage_seconds{service="postgres_ro",exported_service=""}
-              and present_over_time(ha_open_outage_seconds{service="postgres_ro",exported_service=""}[89s])
-            )
-            or (
-              postgres:outage_seconds:old_exporters{service="postgres_ro"}
-              and present_over_time(postgres:outage_seconds:old_exporters[89s])
-            )
-          )
-          and (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="postgres_ro",exported_service=""}
-              and present_over_time(ha_service_up{service="postgres_ro",exported_service=""}[89s])
-            ) == 0
-          )
-          and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: "{{ $labels.scope }}: the read port has not led to a standby for {{ $value | humanizeDuration }}"
-          description: >-
-            New sessions through the read port fail or reach the primary. Writes are unaffected. Usually no standby is
-            healthy: check for a missing standby first, then check HAProxy.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReadRouteDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
-      - record: postgres:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
-              and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                  )
-                ) < 3600
-              )
-            )
-            or (
-              0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
-                (
-                  0 * ha_look_interval_seconds{exported_service=""}
-                  + on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="postgres-ha"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="postgres-ha"}
-                      )
-                    )
-                )
-                < on (namespace, env, environment, team, service, scope) group_left ()
-                  max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                  )
-              )
-            )
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            (
-              (
-                (
-                  ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
-                )
-                or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-              )
-              <= on (namespace, env, environment, team, scope) group_left ()
-                max by (namespace, env, environment, team, scope) (max_over_time(postgres:behind_link[65m]) + 90)
-            )
-            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
-          )
-
-      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
-      # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
-      # which PostgresReadRouteDown reports.
-      - record: postgres:missed_outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
-          and (
-            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
-          )
-          and (
-            postgres:last_outage_low_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
-          )
-
-      # Only writes have an objective. The read port is down after every failover in a cluster of two, which
-      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600.
-      - alert: PostgresRtoMissed
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            (
-              (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                and (
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ) == 0
-                )
-              )
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-              )
-            )
-            or (
-              (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-              )
-            )
-            or (
-              max_over_time(postgres:last_outage_low_seconds[1h])
-              and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
-            )
-          )
-          unless on (namespace, env, environment, team, scope) postgres:behind_link
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than the
-            objective
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
-            follow PostgresNoLeader or the alert on the route. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-2
-    interval: 5s
-    rules:
-      # Every member reports its role, and at most one accepts writes. A member that does not respond may still accept
-      # writes.
-      - record: postgres:one_leader
-        expr: >-
-          label_replace(
-            (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
-              ) <= 1
-            )
-            unless (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
-              ) == 1
-            ),
-            "scope", "$1", "pg_cluster", "(.+)"
-          )
-
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
-      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
-      - alert: PostgresSplitBrain
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_split_brain_seconds_total{service="postgres",exported_service=""}
-                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
-              ) > 0
-            )
-            or (
-              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
-              )
-            )
-            or (
-              ha_split_brain{service="postgres",exported_service=""} == 1
-              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
-            )
-          )
-          unless on (namespace, env, environment, team, scope) (
-            postgres:one_leader and present_over_time(postgres:one_leader[89s])
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }}
-            of the last five minutes{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
-            histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and
-            how to save its data.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
-      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
-      - alert: PostgresSplitBrainOver
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_split_brain_seconds_total{service="postgres",exported_service=""}
-                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
-              ) > 0
-            )
-            or (
-              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
-              )
-            )
-            or (
-              ha_split_brain{service="postgres",exported_service=""} == 1
-              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
-            )
-          )
-          and on (namespace, env, environment, team, scope) (
-            postgres:one_leader and present_over_time(postgres:one_leader[89s])
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
-            only one does now
-          description: >-
-            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
-            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # postgres:recent_failure_seconds = 75.
       - record: postgres:failing_again
@@ -1031,50 +763,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: postgres:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="postgres"}
-              )
-            ),
-            "pg_cluster", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
       # postgres:blocked_clients_seconds = 60.
       - alert: PostgresClientsBlocked
@@ -1114,6 +802,30 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An outage that already exceeds the objective. Only writes have an objective. The read port is down after every
+      # failover in a cluster of two, which PostgresReadRouteDown reports.
+      - record: postgres:overdue_outage_seconds
+        expr: >-
+          (
+            (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
+              )
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
+              )
+            )
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            postgres:behind_link and present_over_time(postgres:behind_link[89s])
+          )
 
   - name: postgres-ha-normal
     interval: 15s
@@ -1465,127 +1177,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: postgres:failed_machine:postgres_standby_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "pg_cluster", "$1", "scope", "(.+)"
-          )
-
-      # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
-      # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
-      - alert: PostgresStandbyMissing
-        expr: >-
-          (
-            (
-              (
-                (
-                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                  - (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s]))
-                ) > 0
-              )
-              and on (namespace, env, environment, team, pg_cluster) (
-                max by (namespace, env, environment, team, pg_cluster) (
-                  label_replace(
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_service_up{service="postgres",exported_service=""}
-                      and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                    ),
-                    "pg_cluster", "$1", "scope", "(.+)"
-                  )
-                ) == 1
-              )
-              unless postgres:sites_without_standby
-              unless (
-                (
-                  max by (namespace, env, environment, team, pg_cluster, target_site) (
-                    postgres_ha_patroni_failover_candidates
-                    and present_over_time(postgres_ha_patroni_failover_candidates[89s])
-                  )
-                  and on (namespace, env, environment, team, pg_cluster, target_site) (
-                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                      postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
-                    ) == 1
-                  )
-                  and (
-                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
-                    or (
-                      max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
-                      and on (namespace, env, environment, team, pg_cluster) (
-                        max by (namespace, env, environment, team, pg_cluster) (
-                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                            postgres_ha_patroni_role{role="standby_leader"} == 1
-                          )
-                        )
-                        unless on (namespace, env, environment, team, pg_cluster) (
-                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
-                        )
-                      )
-                    )
-                  )
-                ) == 0
-              )
-            )
-            * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
-              topk by (namespace, env, environment, team, pg_cluster) (
-                1,
-                (
-                  postgres:failed_machine:postgres_standby_missing
-                  and present_over_time(postgres:failed_machine:postgres_standby_missing[89s])
-                )
-                or on (namespace, env, environment, team, pg_cluster)
-                  group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
-              )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
-            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresStandbyMissing',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
-            ha_cause_info{service='postgres',scope=%q,cause=~'diverged|data_old',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.pg_cluster $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
-            $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            Fewer members than expected respond, follow the leader and share its history. Find out which member is missing,
-            and why it does not follow.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresStandbyMissing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: PostgresSiteWithoutStandby
         expr: >-
           postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
@@ -1812,61 +1403,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter that monitors only standbys is not meant to know their lag.
-      - alert: PostgresLagUnknown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_state{state="standby"}
-            ) == 1
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-            ) == 1
-          )
-          and on (namespace, env, environment, team, pg_cluster) (
-            max by (namespace, env, environment, team, pg_cluster) (
-              label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                ),
-                "pg_cluster", "$1", "scope", "(.+)"
-              )
-            ) == 1
-          )
-          unless postgres:replication_lag_seconds:fresh
-          unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_member_up
-            and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown"
-          description: >-
-            No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
-            unknown, and so is the data loss of a failover to it.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLagUnknown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       - alert: PostgresHungPostmaster
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1916,6 +1452,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
       - record: postgres:etcd_healthy:count
         expr: >-
@@ -2013,59 +1552,6 @@ groups:
             defragment etcd first.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PostgresDcsMemberDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_endpoints)
-            - (postgres:etcd_healthy:count > 0)
-          ) > 0
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: {{ $value }} etcd {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
-            unhealthy{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
-          description: >-
-            etcd still has a quorum, but fewer healthy members than configured. Of three, one more failure makes Patroni's
-            leader step down. Bring the member back before you change anything else.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsMemberDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PostgresHaproxyMismatch
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site, haproxy, proxy, server, member) (
-            postgres_ha_haproxy_routing_mismatch and present_over_time(postgres_ha_haproxy_routing_mismatch[89s])
-          ) == 1
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role that {{
-            $labels.member }} reports over SQL
-          description: >-
-            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check
-            has disagreed with SQL for more than a minute.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHaproxyMismatch.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -2393,77 +1879,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - alert: PostgresReloadFailed
-        expr: >-
-          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
-          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
-          description: The exporter keeps running with the old configuration. Its log names file, line and key.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReloadFailed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterInternalErrors
-        expr: >-
-          (
-            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
-            > 0
-          )
-          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter has internal errors"
-          description: >-
-            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterSamplesDropped
-        expr: >-
-          (
-            sum by (namespace, env, environment, team, job, instance) (
-              increase(sentinel_exporter_collector_samples_dropped_total[5m])
-            ) > 0
-          )
-          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
-          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2545,9 +1960,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # The newest change of leader that any exporter reports, with its names. An exporter that missed the change dates it
       # later, so one that observed it takes precedence.
       - record: postgres:last_failover_timestamp_seconds
@@ -2576,49 +1988,133 @@ groups:
             )
           )
 
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
+      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
+      # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
+      - record: postgres:last_outage_low_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+              and (
                 (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
+                  time()
+                  - (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                ) < 3600
+              )
+            )
+            or (
+              0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
+              and on (namespace, env, environment, team, job, instance, service, scope) (
+                (
+                  0 * ha_look_interval_seconds{exported_service=""}
+                  + on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
                       (
-                        postgres_ha_last_incident_timestamp_seconds
+                        sentinel_exporter_start_time_seconds
                         - on (namespace, env, environment, team, job, instance) group_left ()
                           max by (namespace, env, environment, team, job, instance) (
                             sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                           )
                       )
-                      or postgres_ha_last_incident_timestamp_seconds
+                      or sentinel_exporter_start_time_seconds
+                      or (
+                        (
+                          process_start_time_seconds{job="postgres-ha"}
+                          - on (namespace, env, environment, team, job, instance) group_left ()
+                            max by (namespace, env, environment, team, job, instance) (
+                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                            )
+                        )
+                        or process_start_time_seconds{job="postgres-ha"}
+                      )
                     )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
+                )
+                < on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (
+                      ha_last_outage_start_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                  )
+              )
+            )
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+              )
+              <= on (namespace, env, environment, team, scope) group_left ()
+                max by (namespace, env, environment, team, scope) (max_over_time(postgres:behind_link[65m]) + 90)
+            )
+            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+          )
+
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
+      # which PostgresReadRouteDown reports.
+      - record: postgres:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{exported_service=""}
+          )
+          and (
+            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+          and (
+            postgres:last_outage_low_seconds offset 90s
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
           )
 
-      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
-      # postgres:event_window_seconds = 3600.
-      - alert: PostgresFailover
+      # Only writes have an objective. The read port is down after every failover in a cluster of two, which
+      # PostgresReadRouteDown reports. Thresholds: postgres:event_window_seconds = 3600.
+      - alert: PostgresRtoMissed
         expr: >-
-          (
-            time()
-            - topk by (namespace, env, environment, team, service, scope) (
-              1,
-              max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
+          max by (namespace, env, environment, team, scope) (
+            (postgres:overdue_outage_seconds and present_over_time(postgres:overdue_outage_seconds[89s]))
+            or (
+              (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+              )
             )
-          ) < 3600
+            or (
+              max_over_time(postgres:last_outage_low_seconds[1h])
+              and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
+            )
+          )
         keep_firing_for: 2m
         labels:
           severity: warning
@@ -2628,54 +2124,21 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
-            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
-            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
-            to, kind) topk(1,
-            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
-            }}{{ end }}{{ range printf
-            "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
-            to, kind) topk(1,
-            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
-            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than the
+            objective
           description: >-
-            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
-            the new one.
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
+            follow PostgresNoLeader or the alert on the route. This alert is for reporting.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRtoMissed.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: postgres:repeated_crashes = 3.
-      - alert: PostgresLeaderCrashing
-        expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: "{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour"
-          description: >-
-            Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # The proven loss of the last change of leader, or of a discarded history. The next change replaces it in the
       # exporter's series. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:lost_bytes:low
@@ -2913,6 +2376,476 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-tickets
+    interval: 30s
+    rules:
+      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
+      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
+      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      - alert: PostgresSplitBrainOver
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_split_brain_seconds_total{service="postgres",exported_service=""}
+                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
+              ) > 0
+            )
+            or (
+              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
+                  )
+                  or time() - process_start_time_seconds{job="postgres-ha"}
+                ) < 300
+              )
+            )
+            or (
+              ha_split_brain{service="postgres",exported_service=""} == 1
+              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
+            )
+          )
+          and on (namespace, env, environment, team, scope) label_replace(
+            (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
+              ) <= 1
+            )
+            unless (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
+              ) == 1
+            ),
+            "scope", "$1", "pg_cluster", "(.+)"
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
+            only one does now
+          description: >-
+            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
+            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: postgres:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="postgres"}
+              )
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
+      - alert: PostgresReadRouteDown
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_open_outage_seconds{service="postgres_ro",exported_service=""}
+              and present_over_time(ha_open_outage_seconds{service="postgres_ro",exported_service=""}[89s])
+            )
+            or (
+              postgres:outage_seconds:old_exporters{service="postgres_ro"}
+              and present_over_time(postgres:outage_seconds:old_exporters[89s])
+            )
+          )
+          and (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="postgres_ro",exported_service=""}
+              and present_over_time(ha_service_up{service="postgres_ro",exported_service=""}[89s])
+            ) == 0
+          )
+          and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: "{{ $labels.scope }}: the read port has not led to a standby for {{ $value | humanizeDuration }}"
+          description: >-
+            New sessions through the read port fail or reach the primary. Writes are unaffected. Usually no standby is
+            healthy: check for a missing standby first, then check HAProxy.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReadRouteDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - record: postgres:failed_machine:postgres_standby_missing
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="postgres",exported_service=""}[5m])
+                )
+              ) == 1
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+
+      # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
+      # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      - alert: PostgresStandbyMissing
+        expr: >-
+          (
+            (
+              (
+                (
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+                  - (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s]))
+                ) > 0
+              )
+              and on (namespace, env, environment, team, pg_cluster) (
+                max by (namespace, env, environment, team, pg_cluster) (
+                  label_replace(
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_service_up{service="postgres",exported_service=""}
+                      and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
+                    ),
+                    "pg_cluster", "$1", "scope", "(.+)"
+                  )
+                ) == 1
+              )
+              unless postgres:sites_without_standby
+              unless (
+                (
+                  max by (namespace, env, environment, team, pg_cluster, target_site) (
+                    postgres_ha_patroni_failover_candidates
+                    and present_over_time(postgres_ha_patroni_failover_candidates[89s])
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) (
+                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                      postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
+                    ) == 1
+                  )
+                  and (
+                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
+                    or (
+                      max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+                      and on (namespace, env, environment, team, pg_cluster) (
+                        max by (namespace, env, environment, team, pg_cluster) (
+                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                            postgres_ha_patroni_role{role="standby_leader"} == 1
+                          )
+                        )
+                        unless on (namespace, env, environment, team, pg_cluster) (
+                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                        )
+                      )
+                    )
+                  )
+                ) == 0
+              )
+            )
+            * on (namespace, env, environment, team, pg_cluster) group_left (failed_machine)
+              topk by (namespace, env, environment, team, pg_cluster) (
+                1,
+                (
+                  postgres:failed_machine:postgres_standby_missing
+                  and present_over_time(postgres:failed_machine:postgres_standby_missing[89s])
+                )
+                or on (namespace, env, environment, team, pg_cluster)
+                  group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
+              )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
+            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresStandbyMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='postgres',scope=%q,cause=~'diverged|data_old',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.pg_cluster $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
+            $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            Fewer members than expected respond, follow the leader and share its history. Find out which member is missing,
+            and why it does not follow.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresStandbyMissing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresHaproxyMismatch
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site, haproxy, proxy, server, member) (
+            postgres_ha_haproxy_routing_mismatch and present_over_time(postgres_ha_haproxy_routing_mismatch[89s])
+          ) == 1
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: HAProxy's {{ $labels.proxy }}/{{ $labels.server }} disagrees with the role that {{
+            $labels.member }} reports over SQL
+          description: >-
+            HAProxy sends sessions to a member with the wrong role, or none to a member with the right one. Its health check
+            has disagreed with SQL for more than a minute.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHaproxyMismatch.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresReloadFailed
+        expr: >-
+          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
+          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
+          description: The exporter keeps running with the old configuration. Its log names file, line and key.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReloadFailed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterInternalErrors
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
+            > 0
+          )
+          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter has internal errors"
+          description: >-
+            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterSamplesDropped
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (
+              increase(sentinel_exporter_collector_samples_dropped_total[5m])
+            ) > 0
+          )
+          and on (namespace, env, environment, team, job, instance) postgres_ha_replication_lag_objective_seconds
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
+          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+          )
+
+      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
+      # postgres:event_window_seconds = 3600.
+      - alert: PostgresFailover
+        expr: >-
+          (
+            time()
+            - topk by (namespace, env, environment, team, service, scope) (
+              1,
+              max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
+            )
+          ) < 3600
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
+            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
+            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
+            }}{{ end }}{{ range printf
+            "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
+            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
+            the new one.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: postgres:repeated_crashes = 3.
+      - alert: PostgresLeaderCrashing
+        expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: "{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour"
+          description: >-
+            Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
   - name: postgres-ha-slow
     interval: 1m
     rules:
@@ -3008,6 +2941,33 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresWeakened.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresDcsMemberDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_endpoints)
+            - (postgres:etcd_healthy:count > 0)
+          ) > 0
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: {{ $value }} etcd {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
+            unhealthy{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
+          description: >-
+            etcd still has a quorum, but fewer healthy members than configured. Of three, one more failure makes Patroni's
+            leader step down. Bring the member back before you change anything else.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsMemberDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -3648,6 +3608,58 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # An exporter that monitors only standbys is not meant to know their lag.
+      - alert: PostgresLagUnknown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_state{state="standby"}
+            ) == 1
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+            ) == 1
+          )
+          and on (namespace, env, environment, team, pg_cluster) (
+            max by (namespace, env, environment, team, pg_cluster) (
+              label_replace(
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="postgres",exported_service=""}
+                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
+                ),
+                "pg_cluster", "$1", "scope", "(.+)"
+              )
+            ) == 1
+          )
+          unless postgres:replication_lag_seconds:fresh
+          unless on (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_member_up
+            and on (namespace, env, environment, team, job, instance, pg_cluster) postgres_ha_leader_elsewhere == 1
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: "{{ $labels.pg_cluster }}/{{ $labels.member }}: the lag of this standby is unknown"
+          description: >-
+            No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
+            unknown, and so is the data loss of a failover to it.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLagUnknown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
   # These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
   # corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.
   - name: postgres-ha-renamed-labels
@@ -3689,36 +3701,6 @@ groups:
             label_join(
               ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_low_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_look_interval_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -3924,6 +3906,36 @@ groups:
             label_join(
               ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
               and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_low_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -688,251 +688,28 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: redis:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="redis"}
-              )
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
-      - record: redis:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_low_seconds{service="redis",exported_service=""}
-              and (
-                (
-                  time()
-                  - (
-                    (
-                      ha_last_outage_end_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                  )
-                ) < 3600
-              )
-            )
-            or (
-              0 * ha_look_interval_seconds{service="redis",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
-                (
-                  0 * ha_look_interval_seconds{exported_service=""}
-                  + on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      (
-                        sentinel_exporter_start_time_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="redis-sentinel"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="redis-sentinel"}
-                      )
-                    )
-                )
-                < on (namespace, env, environment, team, service, scope) group_left ()
-                  max by (namespace, env, environment, team, service, scope) (
-                    (
-                      ha_last_outage_start_timestamp_seconds{exported_service=""}
-                      - on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (
-                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                        )
-                    )
-                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
-                  )
-              )
-            )
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            (
-              (
-                (
-                  ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
-                )
-                or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-              )
-              <= on (namespace, env, environment, team, scope) group_left ()
-                max by (namespace, env, environment, team, scope) (max_over_time(redis:behind_link[65m]) + 90)
-            )
-            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
-          )
-
-      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
-      # exporters' series.
-      - record: redis:missed_outage_end_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
-          and (
-            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
-            )
-          )
-          and (
-            redis:last_outage_low_seconds offset 90s
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service="redis",exported_service=""}
-            )
-          )
-
-      - record: redis:failed_machine:redis_rto_missed
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
-
-      # Thresholds: redis:event_window_seconds = 3600.
-      - alert: RedisRtoMissed
+      # An outage that already exceeds the objective.
+      - record: redis:overdue_outage_seconds
         expr: >-
           (
             (
-              (
-                (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_open_outage_seconds{service="redis",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  and (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-                    ) == 0
-                  )
-                )
-                > max by (namespace, env, environment, team, service, scope) (
-                  ha_rto_objective_seconds{service="redis",exported_service=""}
-                )
+              min by (namespace, env, environment, team, service, scope) (
+                ha_open_outage_seconds{service="redis",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
               )
-              or (
-                (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
-                > max by (namespace, env, environment, team, service, scope) (
-                  ha_rto_objective_seconds{service="redis",exported_service=""}
-                )
-              )
-              or (
-                max_over_time(redis:last_outage_low_seconds[1h])
-                and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
-              )
-            )
-            unless on (namespace, env, environment, team, scope) redis:behind_link
-          )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_rto_missed and present_over_time(redis:failed_machine:redis_rto_missed[89s]))
-              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+              and (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_rto_objective_seconds{service="redis",exported_service=""}
-                )
-                or max_over_time(redis:last_outage_low_seconds[1h])
+                  ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
               )
             )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-          master_name: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the objective{{
-            range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
-            follow RedisNoMaster. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            redis:behind_link and present_over_time(redis:behind_link[89s])
+          )
 
   - name: redis-sentinel-normal
     interval: 15s
@@ -1097,151 +874,77 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: redis:missing_sentinels:fresh
+      - alert: RedisReplicationLoop
         expr: >-
-          (
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_expected_sentinels)
-            or max by (namespace, env, environment, team, master_name) (redis_sentinel_known_sentinels)
-          )
-          - max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_reachable_sentinels and present_over_time(redis_sentinel_reachable_sentinels[89s])
-          )
-
-      - record: redis:failed_machine:redis_sentinel_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
-      # The exporter that reaches more Sentinels takes precedence.
-      - alert: RedisSentinelMissing
-        expr: >-
-          (
-            (redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])) > 0
-            unless (
-              (
-                max by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-                ) == 0
-              )
-              unless (redis:alone and present_over_time(redis:alone[89s]))
-            )
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              (
-                redis:failed_machine:redis_sentinel_missing
-                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
-              )
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])
-                )
-            )
-        for: 2m
+          max by (namespace, env, environment, team, master_name) (
+            redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
+          ) == 1
+        for: 90s
         keep_firing_for: 2m
         labels:
-          severity: warning
-          priority: P2
+          severity: critical
+          priority: P1
           component: redis
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }}
-            missing{{ range printf "group by (deployment)
+            {{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master{{ range printf
+            "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off,
-            or no longer monitors this master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelMissing',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            What clients write to the master does not reach these replicas. If one of them is promoted, those writes are
+            lost. Compare their keys with the master's first, because a new master replaces their data.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelMissing.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: redis:failed_machine:redis_ghost_sentinel
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
-      # RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.
-      - alert: RedisGhostSentinel
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - alert: RedisAofWriteFailing
         expr: >-
           (
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels) > 0
-            unless redis:missing_sentinels:fresh > 0
+            max by (namespace, env, environment, team, master_name, node) (
+              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
           )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              redis:failed_machine:redis_ghost_sentinel
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels)
-            )
-        for: 10m
+          unless (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_persistence_aof_enabled
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) == 0
+          )
+        for: 90s
         keep_firing_for: 2m
         labels:
-          severity: warning
-          priority: P2
+          severity: critical
+          priority: P1
           component: redis
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }} gone,
-            but still listed{{ range printf "group by (deployment)
+            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
+            (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            All expected Sentinels respond, but they still list others. Sentinels never forget each other, and each one
-            counts towards the majority that a failover needs.
+            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
+            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisGhostSentinel.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
@@ -1436,354 +1139,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-2
-    interval: 15s
-    rules:
-      # Replicas that respond and are connected to their master. The number is unknown if only Sentinels are polled
-      # (redis_nodes: false), or if no node responds.
-      - record: redis:missing_replicas
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_expected_replicas)
-            or max by (namespace, env, environment, team, master_name) (redis_sentinel_known_replicas)
-          )
-          - (
-            count by (namespace, env, environment, team, master_name) (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
-              ) == 1
-            )
-            or (
-              0 * max by (namespace, env, environment, team, master_name) (redis_sentinel_known_replicas)
-              and on (namespace, env, environment, team, master_name) redis_sentinel_node_up == 1
-            )
-          )
-
-      - record: redis:failed_machine:redis_replica_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
-      # A replica that responds but does not follow counts even if enough others do. The exporter that reaches more Sentinels
-      # takes precedence.
-      - alert: RedisReplicaMissing
-        expr: >-
-          (
-            (
-              (redis:missing_replicas and present_over_time(redis:missing_replicas[89s])) > 0
-              or count by (namespace, env, environment, team, master_name) (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
-                ) == 0
-              )
-            )
-            and (
-              max by (namespace, env, environment, team, master_name) (
-                label_replace(
-                  max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-                  ),
-                  "master_name", "$1", "scope", "(.+)"
-                )
-              ) == 1
-            )
-            unless (
-              max by (namespace, env, environment, team, master_name) (
-                redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
-              ) == 0
-            )
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              (
-                redis:failed_machine:redis_replica_missing
-                and present_over_time(redis:failed_machine:redis_replica_missing[89s])
-              )
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis:missing_replicas and present_over_time(redis:missing_replicas[89s])
-                )
-            )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }} missing{{
-            range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'no_replica_left',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Fewer replicas than expected respond and are connected to the master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out which one is missing, and whether
-            it is down, is loading its data, or cannot replicate.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaMissing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - record: redis:failed_machine:redis_replica_list_wrong
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
-      - alert: RedisReplicaListWrong
-        expr: >-
-          (
-            (
-              label_replace(
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_replicas) > 0,
-                "kind", "ghost", "", ""
-              )
-              or label_replace(
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_unknown_replicas) > 0,
-                "kind", "unknown", "", ""
-              )
-            )
-            unless on (namespace, env, environment, team, master_name) redis:missing_replicas > 0
-          )
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              redis:failed_machine:redis_replica_list_wrong
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas
-                )
-            )
-        for: 10m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else }}replicas{{ end
-            }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a replica
-            and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither
-            promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group by
-            (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisReplicationLoop
-        expr: >-
-          max by (namespace, env, environment, team, master_name) (
-            redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
-          ) == 1
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master{{ range printf
-            "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            What clients write to the master does not reach these replicas. If one of them is promoted, those writes are
-            lost. Compare their keys with the master's first, because a new master replaces their data.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: RedisReplicationLag
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
-          )
-          > on (namespace, env, environment, team, master_name) group_left ()
-            max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: {{ $value | humanize1024 }}B behind its master{{ range printf
-            "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            This is more than the objective allows, and has lasted for more than a minute. Reads from this replica are
-            outdated, and if it were promoted now, that much would be lost. Check whether the link or the node is too slow.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLag.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well. Two sites may each have a
-      # Sentinel at one address. Their masters and deployments tell them apart.
-      - alert: RedisSentinelTilt
-        expr: >-
-          max by (namespace, env, environment, team, deployment, sentinel) (
-            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
-              (
-                max by (namespace, env, environment, team, job, instance, sentinel) (
-                  redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-                )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                    last_over_time(redis_sentinel_view_quorum[10m])
-                  )
-                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                    topk by (namespace, env, environment, team, job, instance, master_name) (
-                      1,
-                      redis_sentinel_deployment_info
-                    )
-                )
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) (
-                redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-              )
-            )
-          ) > 0
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
-          description: >-
-            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
-            be overloaded, may have been suspended, or may set its clock in steps.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
-      - alert: RedisAofWriteFailing
-        expr: >-
-          (
-            max by (namespace, env, environment, team, master_name, node) (
-              (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
-            ) == 0
-          )
-          unless (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_persistence_aof_enabled
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
-            ) == 0
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: cannot write its append-only file{{ range printf "group by
-            (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
-            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter. The
       # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds =
@@ -1948,6 +1303,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-2
+    interval: 15s
+    rules:
       # The best result of the exporters that see the master up, because the others may have a network problem. Outages of
       # the master and missing rights do not count. Thresholds: redis:canary_patience_seconds = 60.
       - alert: RedisCanaryFailing
@@ -2172,86 +1530,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - alert: RedisReloadFailed
-        expr: >-
-          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
-          and on (namespace, env, environment, team, job, instance) (
-            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
-          description: The exporter keeps running with the old configuration. Its log names file, line and key.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReloadFailed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterInternalErrors
-        expr: >-
-          (
-            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
-            > 0
-          )
-          and on (namespace, env, environment, team, job, instance) (
-            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter has internal errors"
-          description: >-
-            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
-      - alert: ExporterSamplesDropped
-        expr: >-
-          (
-            sum by (namespace, env, environment, team, job, instance) (
-              increase(sentinel_exporter_collector_samples_dropped_total[5m])
-            ) > 0
-          )
-          and on (namespace, env, environment, team, job, instance) (
-            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
-          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2372,6 +1650,786 @@ groups:
               or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
             )
           )
+
+      # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
+      # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
+      - record: redis:last_outage_low_seconds
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_low_seconds{service="redis",exported_service=""}
+              and (
+                (
+                  time()
+                  - (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                ) < 3600
+              )
+            )
+            or (
+              0 * ha_look_interval_seconds{service="redis",exported_service=""}
+              and on (namespace, env, environment, team, job, instance, service, scope) (
+                (
+                  0 * ha_look_interval_seconds{exported_service=""}
+                  + on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      (
+                        sentinel_exporter_start_time_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or sentinel_exporter_start_time_seconds
+                      or (
+                        (
+                          process_start_time_seconds{job="redis-sentinel"}
+                          - on (namespace, env, environment, team, job, instance) group_left ()
+                            max by (namespace, env, environment, team, job, instance) (
+                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                            )
+                        )
+                        or process_start_time_seconds{job="redis-sentinel"}
+                      )
+                    )
+                )
+                < on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    (
+                      ha_last_outage_start_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                  )
+              )
+            )
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            (
+              (
+                (
+                  ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+              )
+              <= on (namespace, env, environment, team, scope) group_left ()
+                max by (namespace, env, environment, team, scope) (max_over_time(redis:behind_link[65m]) + 90)
+            )
+            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+          )
+
+      # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
+      # exporters' series.
+      - record: redis:missed_outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{exported_service=""}
+          )
+          and (
+            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+          and (
+            redis:last_outage_low_seconds offset 90s
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+
+      - record: redis:failed_machine:redis_rto_missed
+        expr: >-
+          group by (namespace, env, environment, team, scope, failed_machine) (
+            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+          )
+          and on (namespace, env, environment, team, failed_machine) (
+            count by (namespace, env, environment, team, failed_machine) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) > 1
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) == 1
+          )
+
+      # Thresholds: redis:event_window_seconds = 3600.
+      - alert: RedisRtoMissed
+        expr: >-
+          (
+            (redis:overdue_outage_seconds and present_over_time(redis:overdue_outage_seconds[89s]))
+            or (
+              (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+              > max by (namespace, env, environment, team, service, scope) (
+                ha_rto_objective_seconds{service="redis",exported_service=""}
+              )
+            )
+            or (
+              max_over_time(redis:last_outage_low_seconds[1h])
+              and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
+            )
+          )
+          * on (namespace, env, environment, team, scope) group_left (failed_machine)
+            topk by (namespace, env, environment, team, scope) (
+              1,
+              (redis:failed_machine:redis_rto_missed and present_over_time(redis:failed_machine:redis_rto_missed[89s]))
+              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+                or max_over_time(redis:last_outage_low_seconds[1h])
+              )
+            )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the objective{{
+            range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective. If it is ongoing,
+            follow RedisNoMaster. This alert is for reporting.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRtoMissed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
+      # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
+      # redis:event_window_seconds = 3600.
+      - record: redis:lost_seconds:low
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            ha_last_failover_lost_low_seconds{service="redis",exported_service=""}
+            and (
+              (
+                time()
+                - (
+                  (
+                    ha_last_failover_timestamp_seconds{exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_failover_timestamp_seconds{exported_service=""}
+                )
+              ) < 3600
+            )
+          )
+
+      # With the names of the change. If two exporters classify one change differently, a failover counts before a
+      # switchover, and both count before a change that was not observed. Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_writes:low
+        expr: >-
+          max by (namespace, env, environment, team, scope, to) (
+            (
+              label_replace(redis_sentinel_last_failover_lost_low_writes, "scope", "$1", "master_name", "(.+)")
+              * on (namespace, env, environment, team, job, instance, scope) group_left (to)
+                topk by (namespace, env, environment, team, job, instance, scope) (
+                  1,
+                  ha_last_failover_info{service="redis",exported_service=""}
+                )
+            )
+            and on (namespace, env, environment, team, job, instance, scope) (
+              (
+                time()
+                - (
+                  (
+                    ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                )
+              ) < 3600
+            )
+          )
+          + on (namespace, env, environment, team, scope, to) group_left (from, kind) (
+            0
+            * topk by (namespace, env, environment, team, scope, to) (
+              1,
+              ha_last_failover_info{service="redis",kind="failover",exported_service=""}
+              or 0 * ha_last_failover_info{service="redis",kind="switchover",exported_service=""}
+              or -1 * ha_last_failover_info{service="redis",exported_service=""}
+            )
+          )
+
+      - record: redis:loss_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            (
+              (
+                ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+            )
+            and on (namespace, env, environment, team, job, instance, scope) (
+              ha_last_failover_lost_low_seconds{service="redis",exported_service=""} > 0
+              or label_replace(redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
+            )
+          )
+
+      # The largest loss of the last hour. Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_seconds:max1h
+        expr: >-
+          max_over_time(redis:lost_seconds:low[1h])
+          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
+
+      # Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_writes:max1h
+        expr: >-
+          max_over_time(redis:lost_writes:low[1h])
+          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
+
+      - record: redis:lost_seconds:missed
+        expr: >-
+          (redis:lost_seconds:max1h and present_over_time(redis:lost_seconds:max1h[89s]))
+          > max by (namespace, env, environment, team, service, scope) (
+            ha_rpo_objective_seconds{service="redis",exported_service=""}
+          )
+
+      # Lost test writes prove a loss even if the old master is gone. The counters of an exporter that has just started began
+      # at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # redis:counter_window_seconds = 300.
+      - record: redis:canary_lost_writes
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            label_replace(
+              redis_sentinel_canary_lost_writes_total - min_over_time(redis_sentinel_canary_lost_writes_total[5m]) > 0
+              or (
+                redis_sentinel_canary_lost_writes_total > 0
+                and on (namespace, env, environment, team, job, instance) (
+                  (
+                    (
+                      sentinel_exporter_time_seconds
+                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+                    )
+                    or time() - process_start_time_seconds{job="redis-sentinel"}
+                  ) < 300
+                )
+              ),
+              "scope", "$1", "master_name", "(.+)"
+            )
+          )
+
+      - record: redis:failed_machine:redis_writes_lost
+        expr: >-
+          group by (namespace, env, environment, team, scope, failed_machine) (
+            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+          )
+          and on (namespace, env, environment, team, failed_machine) (
+            count by (namespace, env, environment, team, failed_machine) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) > 1
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) == 1
+          )
+
+      - alert: RedisWritesLost
+        expr: >-
+          (
+            (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
+            or on (namespace, env, environment, team, scope) (
+              redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
+            )
+          )
+          * on (namespace, env, environment, team, scope) group_left (failed_machine)
+            topk by (namespace, env, environment, team, scope) (
+              1,
+              (redis:failed_machine:redis_writes_lost and present_over_time(redis:failed_machine:redis_writes_lost[89s]))
+              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+                (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
+                or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
+              )
+            )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{ $labels.to }}
+            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0 }}write is{{ else
+            }}writes are{{ end }} gone{{ end }}{{ range printf
+            "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of work and more than
+            the objective allows{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
+            stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
+            the data set is reset, or if a restart loses the last second.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-tickets
+    interval: 30s
+    rules:
+      - record: redis:missing_sentinels:fresh
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name) (redis_sentinel_expected_sentinels)
+            or max by (namespace, env, environment, team, master_name) (redis_sentinel_known_sentinels)
+          )
+          - max by (namespace, env, environment, team, master_name) (
+            redis_sentinel_reachable_sentinels and present_over_time(redis_sentinel_reachable_sentinels[89s])
+          )
+
+      - record: redis:failed_machine:redis_sentinel_missing
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) == 1
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+
+      # The exporter that reaches more Sentinels takes precedence.
+      - alert: RedisSentinelMissing
+        expr: >-
+          (
+            (redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])) > 0
+            unless (
+              (
+                max by (namespace, env, environment, team, master_name) (
+                  redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+                ) == 0
+              )
+              unless (redis:alone and present_over_time(redis:alone[89s]))
+            )
+          )
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              (
+                redis:failed_machine:redis_sentinel_missing
+                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
+              )
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis:missing_sentinels:fresh and present_over_time(redis:missing_sentinels:fresh[89s])
+                )
+            )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }}
+            missing{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off,
+            or no longer monitors this master{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelMissing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Replicas that respond and are connected to their master. The number is unknown if only Sentinels are polled
+      # (redis_nodes: false), or if no node responds.
+      - record: redis:missing_replicas
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name) (redis_sentinel_expected_replicas)
+            or max by (namespace, env, environment, team, master_name) (redis_sentinel_known_replicas)
+          )
+          - (
+            count by (namespace, env, environment, team, master_name) (
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
+              ) == 1
+            )
+            or (
+              0 * max by (namespace, env, environment, team, master_name) (redis_sentinel_known_replicas)
+              and on (namespace, env, environment, team, master_name) redis_sentinel_node_up == 1
+            )
+          )
+
+      - record: redis:failed_machine:redis_replica_missing
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) == 1
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+
+      # A replica that responds but does not follow counts even if enough others do. The exporter that reaches more Sentinels
+      # takes precedence.
+      - alert: RedisReplicaMissing
+        expr: >-
+          (
+            (
+              (redis:missing_replicas and present_over_time(redis:missing_replicas[89s])) > 0
+              or count by (namespace, env, environment, team, master_name) (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_replication_link_up and present_over_time(redis_sentinel_replication_link_up[89s])
+                ) == 0
+              )
+            )
+            and (
+              max by (namespace, env, environment, team, master_name) (
+                label_replace(
+                  max by (namespace, env, environment, team, service, scope) (
+                    ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+                  ),
+                  "master_name", "$1", "scope", "(.+)"
+                )
+              ) == 1
+            )
+            unless (
+              max by (namespace, env, environment, team, master_name) (
+                redis_sentinel_failover_possible and present_over_time(redis_sentinel_failover_possible[89s])
+              ) == 0
+            )
+          )
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              (
+                redis:failed_machine:redis_replica_missing
+                and present_over_time(redis:failed_machine:redis_replica_missing[89s])
+              )
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis:missing_replicas and present_over_time(redis:missing_replicas[89s])
+                )
+            )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }} missing{{
+            range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'no_replica_left',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Fewer replicas than expected respond and are connected to the master{{ range printf "group by (who, is)
+            (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out which one is missing, and whether
+            it is down, is loading its data, or cannot replicate.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaMissing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisReplicationLag
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_replication_lag_bytes and present_over_time(redis_sentinel_replication_lag_bytes[89s])
+          )
+          > on (namespace, env, environment, team, master_name) group_left ()
+            max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: {{ $value | humanize1024 }}B behind its master{{ range printf
+            "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            This is more than the objective allows, and has lasted for more than a minute. Reads from this replica are
+            outdated, and if it were promoted now, that much would be lost. Check whether the link or the node is too slow.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLag.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well. Two sites may each have a
+      # Sentinel at one address. Their masters and deployments tell them apart.
+      - alert: RedisSentinelTilt
+        expr: >-
+          max by (namespace, env, environment, team, deployment, sentinel) (
+            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
+              (
+                max by (namespace, env, environment, team, job, instance, sentinel) (
+                  redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
+                )
+                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
+                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
+                    last_over_time(redis_sentinel_view_quorum[10m])
+                  )
+                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
+                    topk by (namespace, env, environment, team, job, instance, master_name) (
+                      1,
+                      redis_sentinel_deployment_info
+                    )
+                )
+              )
+              or on (namespace, env, environment, team, job, instance, sentinel) (
+                redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
+              )
+            )
+          ) > 0
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
+          description: >-
+            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
+            be overloaded, may have been suspended, or may set its clock in steps.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: redis:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="redis"}
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: RedisReloadFailed
+        expr: >-
+          max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
+          and on (namespace, env, environment, team, job, instance) (
+            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter rejected its new configuration"
+          description: The exporter keeps running with the old configuration. Its log names file, line and key.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReloadFailed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterInternalErrors
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (increase(sentinel_exporter_internal_errors_total[5m]))
+            > 0
+          )
+          and on (namespace, env, environment, team, job, instance) (
+            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter has internal errors"
+          description: >-
+            A bug makes a poll, forecast or page fail, which can hide a fault. The exporter's log has the details.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterInternalErrors.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterSamplesDropped
+        expr: >-
+          (
+            sum by (namespace, env, environment, team, job, instance) (
+              increase(sentinel_exporter_collector_samples_dropped_total[5m])
+            ) > 0
+          )
+          and on (namespace, env, environment, team, job, instance) (
+            redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: "{{ $labels.instance }}: the exporter drops samples that exceed its limit"
+          description: Alerts that need the dropped series cannot fire. The exporter's status page names their source.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       - record: redis:change_timestamp_seconds:max1h
         expr: max_over_time(redis:change_timestamp_seconds[1h])
@@ -2575,199 +2633,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-4
-    interval: 15s
-    rules:
-      # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
-      # redis:event_window_seconds = 3600.
-      - record: redis:lost_seconds:low
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            ha_last_failover_lost_low_seconds{service="redis",exported_service=""}
-            and (
-              (
-                time()
-                - (
-                  (
-                    ha_last_failover_timestamp_seconds{exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_failover_timestamp_seconds{exported_service=""}
-                )
-              ) < 3600
-            )
-          )
-
-      # With the names of the change. If two exporters classify one change differently, a failover counts before a
-      # switchover, and both count before a change that was not observed. Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_writes:low
-        expr: >-
-          max by (namespace, env, environment, team, scope, to) (
-            (
-              label_replace(redis_sentinel_last_failover_lost_low_writes, "scope", "$1", "master_name", "(.+)")
-              * on (namespace, env, environment, team, job, instance, scope) group_left (to)
-                topk by (namespace, env, environment, team, job, instance, scope) (
-                  1,
-                  ha_last_failover_info{service="redis",exported_service=""}
-                )
-            )
-            and on (namespace, env, environment, team, job, instance, scope) (
-              (
-                time()
-                - (
-                  (
-                    ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                )
-              ) < 3600
-            )
-          )
-          + on (namespace, env, environment, team, scope, to) group_left (from, kind) (
-            0
-            * topk by (namespace, env, environment, team, scope, to) (
-              1,
-              ha_last_failover_info{service="redis",kind="failover",exported_service=""}
-              or 0 * ha_last_failover_info{service="redis",kind="switchover",exported_service=""}
-              or -1 * ha_last_failover_info{service="redis",exported_service=""}
-            )
-          )
-
-      - record: redis:loss_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            (
-              (
-                ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-            )
-            and on (namespace, env, environment, team, job, instance, scope) (
-              ha_last_failover_lost_low_seconds{service="redis",exported_service=""} > 0
-              or label_replace(redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
-            )
-          )
-
-      # The largest loss of the last hour. Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_seconds:max1h
-        expr: >-
-          max_over_time(redis:lost_seconds:low[1h])
-          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
-
-      # Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_writes:max1h
-        expr: >-
-          max_over_time(redis:lost_writes:low[1h])
-          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
-
-      - record: redis:lost_seconds:missed
-        expr: >-
-          (redis:lost_seconds:max1h and present_over_time(redis:lost_seconds:max1h[89s]))
-          > max by (namespace, env, environment, team, service, scope) (
-            ha_rpo_objective_seconds{service="redis",exported_service=""}
-          )
-
-      # Lost test writes prove a loss even if the old master is gone. The counters of an exporter that has just started began
-      # at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300.
-      - record: redis:canary_lost_writes
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            label_replace(
-              redis_sentinel_canary_lost_writes_total - min_over_time(redis_sentinel_canary_lost_writes_total[5m]) > 0
-              or (
-                redis_sentinel_canary_lost_writes_total > 0
-                and on (namespace, env, environment, team, job, instance) (
-                  (
-                    (
-                      sentinel_exporter_time_seconds
-                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                    )
-                    or time() - process_start_time_seconds{job="redis-sentinel"}
-                  ) < 300
-                )
-              ),
-              "scope", "$1", "master_name", "(.+)"
-            )
-          )
-
-      - record: redis:failed_machine:redis_writes_lost
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
-
-      - alert: RedisWritesLost
-        expr: >-
-          (
-            (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
-            or on (namespace, env, environment, team, scope) (
-              redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
-            )
-          )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_writes_lost and present_over_time(redis:failed_machine:redis_writes_lost[89s]))
-              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
-                or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
-              )
-            )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-          master_name: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{ $labels.to }}
-            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0 }}write is{{ else
-            }}writes are{{ end }} gone{{ end }}{{ range printf
-            "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of work and more than
-            the objective allows{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
-            stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
-            the data set is reset, or if a restart loses the last second.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
       # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
       - alert: RedisFailoverAborted
@@ -2936,6 +2801,146 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWeakened.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - record: redis:failed_machine:redis_ghost_sentinel
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) == 1
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+
+      # RedisSentinelMissing reports a Sentinel that is still expected. The same holds for replicas.
+      - alert: RedisGhostSentinel
+        expr: >-
+          (
+            max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels) > 0
+            unless redis:missing_sentinels:fresh > 0
+          )
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              redis:failed_machine:redis_ghost_sentinel
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels)
+            )
+        for: 10m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }} gone,
+            but still listed{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            All expected Sentinels respond, but they still list others. Sentinels never forget each other, and each one
+            counts towards the majority that a failover needs.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisGhostSentinel.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - record: redis:failed_machine:redis_replica_list_wrong
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
+                )
+              ) == 1
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+
+      - alert: RedisReplicaListWrong
+        expr: >-
+          (
+            (
+              label_replace(
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_replicas) > 0,
+                "kind", "ghost", "", ""
+              )
+              or label_replace(
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_unknown_replicas) > 0,
+                "kind", "unknown", "", ""
+              )
+            )
+            unless on (namespace, env, environment, team, master_name) redis:missing_replicas > 0
+          )
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              redis:failed_machine:redis_replica_list_wrong
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas
+                )
+            )
+        for: 10m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else }}replicas{{ end
+            }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a replica
+            and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither
+            promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group by
+            (who, is)
+            (ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -3671,26 +3676,6 @@ groups:
             )
           )
 
-      - record: ha_last_outage_low_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_last_outage_start_timestamp_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
       - record: ha_look_interval_seconds
         expr: >-
           max without (exported_service) (
@@ -3842,6 +3827,26 @@ groups:
             label_join(
               ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_low_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_last_outage_start_timestamp_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

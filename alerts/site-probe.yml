@@ -646,38 +646,6 @@ groups:
             ) == 1
           )
 
-      - alert: SiteResolverDown
-        expr: >-
-          site:resolver_fails:fresh
-          or max by (namespace, env, environment, team, scope) (
-            label_replace(
-              ha_cause_info{cause="name_server_fails",exported_service=""} and present_over_time(ha_cause_info[89s]),
-              "scope", "$1", "who", "(.+)"
-            )
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: this resolver {{ with printf
-            "ha_cause_info{service='site',scope='all',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ first . | label "is"
-            }}{{ else }}is down{{ end }}, and others serve their clients
-          description: >-
-            Clients with a second resolver wait slightly longer for each name. Clients with only this one cannot reach the
-            service. If it is a Pi-hole, pihole-exporter shows the reason.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteResolverDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # Each resolver has a series that shows whether its clients are served.
       - alert: SiteClientsNotServed
         expr: >-
@@ -1113,102 +1081,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
-      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (
-                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                  and (
-                    (
-                      min by (namespace, env, environment, team, service, scope) (
-                        (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                          unless on (namespace, env, environment, team, job, instance, scope) (
-                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                            or label_replace(
-                              site_observer_info
-                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                ha_active{service="site",scope="all",exported_service=""} == 1,
-                                "target_site", "$1", "holder", "(.+)"
-                              ),
-                              "scope", "all", "", ""
-                            )
-                          )
-                        )
-                        or on (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                        )
-                      ) > 0.05
-                    )
-                    and (
-                      (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                        ) > 0
-                      )
-                      unless (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_recent_outages{service=~"site.*",exported_service=""}
-                        ) <= 0
-                      )
-                    )
-                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
-                  )
-                )
-                or ALERTS{alertname="ServiceFailsOften",component="site"}
-              )
-            ),
-            "target_site", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, scope) (
-            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
-            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
-            humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:often_down_ratio
       # = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:check_often_down:ratio
@@ -1375,6 +1247,586 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: site-probe-normal
+    interval: 15s
+    rules:
+      # Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.
+      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - record: site:unreached_since_timestamp_seconds
+        expr: >-
+          (
+            last_over_time(site:unreached_since_timestamp_seconds[1m])
+            or (
+              time()
+              * (
+                (
+                  max by (namespace, env, environment, team, target_site) (
+                    label_join(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+                  )
+                  or max by (namespace, env, environment, team, target_site) (
+                    label_join(
+                      ha_service_up{service="site",scope!="all",exported_service=""}
+                      and present_over_time(ha_service_up[89s]),
+                      "target_site", "", "scope"
+                    )
+                  )
+                ) == 1
+              )
+            )
+          )
+          and on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 1
+          )
+          and on (namespace, env, environment, team, target_site) (
+            (
+              (
+                group by (namespace, env, environment, team, target_site) (
+                  site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
+                  or (
+                    site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
+                    and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
+                  )
+                )
+                and on (namespace, env, environment, team, target_site) (
+                  postgres_ha_member_up or redis_sentinel_node_site_info
+                )
+                unless on (namespace, env, environment, team, target_site) (
+                  (
+                    site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
+                    and present_over_time(site_check_failure_info[89s])
+                  )
+                  or (
+                    max by (namespace, env, environment, team, job, instance, target_site) (
+                      site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                      and present_over_time(site_check_last_success_timestamp_seconds[89s])
+                    )
+                    unless (
+                      max by (namespace, env, environment, team, job, instance, target_site) (
+                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
+                      )
+                      <= max by (namespace, env, environment, team, job, instance, target_site) (
+                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
+                        and on (namespace, env, environment, team, job, instance, target_site, check)
+                          site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
+                      )
+                    )
+                  )
+                )
+              )
+              or (
+                group by (namespace, env, environment, team, target_site) (
+                  postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                )
+                and on (namespace, env, environment, team, target_site)
+                  group by (namespace, env, environment, team, scope, target_site) (
+                    label_join(
+                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                      and present_over_time(ha_cause_info[89s]),
+                      "target_site", "", "who"
+                    )
+                  )
+                unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
+              )
+            )
+            unless on (namespace, env, environment, team, target_site) (
+              group by (namespace, env, environment, team, target_site) (
+                (
+                  (
+                    postgres_ha_member_state{state=~"primary|read_only|standby"}
+                    and present_over_time(postgres_ha_member_state[89s])
+                  ) == 1
+                )
+                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                or (
+                  redis_sentinel_node_site_info
+                  and on (namespace, env, environment, team, master_name, node) (
+                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
+                  )
+                )
+              )
+              or (site_observer_info and present_over_time(site_observer_info[89s]))
+            )
+          )
+
+      # A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell
+      # silent. This alert outlasts those that it holds back. Thresholds: site:link_patience_seconds = 30.
+      - alert: SiteLinkDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site) (
+              (
+                site_check_last_success_timestamp_seconds{check="public"}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or site_check_last_success_timestamp_seconds{check="public"}
+            )
+            - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
+              site:unreached_since_timestamp_seconds and present_over_time(site:unreached_since_timestamp_seconds[89s])
+            )
+          ) > 30
+        keep_firing_for: 3m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: the link to this site is down, and the site still serves its users; do not promote
+          description: >-
+            The site responds at its public address, but its servers do not respond from here{{ with printf
+            "site_check_cause_info{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check" }} ({{ first . |
+            label "check" }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication
+            between the sites has stopped. Check the tunnel from both ends. If SiteDown fires for this site, this no longer
+            applies.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLinkDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - alert: SiteAddressDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site, address) (
+              site_address_up and present_over_time(site_address_up[89s])
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
+            printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
+            or repair the server behind it.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Checks that should page and cannot. One that only waits for its first turn has no cause. An exporter inside a site
+      # cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - record: site:paging_check_unknown
+        expr: >-
+          group by (namespace, env, environment, team, target_site, check, is) (
+            site_check_cause_info and present_over_time(site_check_cause_info[89s])
+            and on (namespace, env, environment, team, target_site, check) site_check_pages
+          )
+          unless on (namespace, env, environment, team, target_site, check) site_check_up
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+
+      # All checks share one alert, because they usually become unknown together.
+      - alert: SiteNobodyLooking
+        expr: >-
+          (
+            max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
+            unless on (namespace, env, environment, team, scope) (
+              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+            )
+          )
+          or label_replace(
+            count by (namespace, env, environment, team) (
+              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+            ),
+            "scope", "none", "", ""
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
+            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
+            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
+            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
+            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
+          description: >-
+            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+            observed.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      - record: site:exporters_out_of_reach
+        expr: >-
+          count by (namespace, env, environment, team) (
+            label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
+            and on (namespace, env, environment, team, exporter_host) (
+              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+            )
+          )
+          == count by (namespace, env, environment, team) (up{job="site-probe"})
+
+      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
+      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
+      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
+      # site:shared_address_seconds = 900.
+      - alert: SiteNoExporter
+        expr: >-
+          (
+            (
+              group by (namespace, env, environment, team) (
+                last_over_time(site_down_objective_seconds[1d])
+                unless on (job, instance) (
+                  site_down_objective_seconds
+                  unless on (job, instance) (
+                    up == 0
+                    or (
+                      (
+                        300
+                        * count_over_time(
+                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (site_down_objective_seconds)) > 1)[1d:5m]
+                        )
+                      ) > 900
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team) (
+                site_down_objective_seconds
+                or (
+                  sentinel_exporter_build_info{job="site-probe"}
+                  and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
+                )
+              )
+            )
+            or (
+              group by (namespace, env, environment, team) (up{job="site-probe"})
+              unless on (namespace, env, environment, team) (up{job="site-probe"} == 1 or site_down_objective_seconds)
+            )
+            or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
+          )
+          unless site:exporters_out_of_reach
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+          job: site-probe
+        annotations:
+          summary: "site-probe: no exporter responds"
+          description: >-
+            Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored, and no
+            other alert of this rule file can fire. Start the exporter, which also serves the runbook.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: ExporterLabelsRenamed
+        expr: >-
+          group by (namespace, env, environment, team, job) (
+            ha_look_interval_seconds{exported_service=~"site|site_path"}
+            or ha_look_interval_seconds{service=~"site|site_path",exported_scope!="",exported_service=""}
+            or site_info{exported_target_site!=""}
+            or site_info{exported_role!=""}
+            or site_dns_active{exported_record!=""}
+            or site_dns_active{exported_resolver!=""}
+            or site_check_up{exported_check!=""}
+            or site_check_failure_info{exported_reason!=""}
+            or site_dependency_up{exported_dependency!=""}
+            or site_address_up{exported_address!=""}
+            or site_anchor_up{exported_anchor!=""}
+            or site_wireguard_up{exported_peer!=""}
+          )
+        for: 1m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
+          description: >-
+            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
+            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
+            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
+            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
+            has become `exported_*` to that regex.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # An environment has one public name. Exporters that query different names watch different services.
+      - alert: ServiceNameConflict
+        expr: >-
+          count by (namespace, env, environment, team) (group without (record, resolver, target_site) (site_dns_active))
+          > max by (namespace, env, environment, team) (
+            count by (namespace, env, environment, team, record) (group without (resolver, target_site) (site_dns_active))
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: "public service: exporters use this name for different servers"
+          description: >-
+            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
+            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
+            names.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - record: site:unexpected_failover_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            timestamp(site_failovers_unexpected_total) and irate(site_failovers_unexpected_total[3m]) > 0
+          )
+
+  - name: site-probe-tickets
+    interval: 30s
+    rules:
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
+      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (
+                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                  and (
+                    (
+                      min by (namespace, env, environment, team, service, scope) (
+                        (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and present_over_time(ha_downtime_ratio[89s])
+                          unless on (namespace, env, environment, team, job, instance, scope) (
+                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                            or label_replace(
+                              site_observer_info
+                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                ha_active{service="site",scope="all",exported_service=""} == 1,
+                                "target_site", "$1", "holder", "(.+)"
+                              ),
+                              "scope", "all", "", ""
+                            )
+                          )
+                        )
+                        or on (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and present_over_time(ha_downtime_ratio[89s])
+                        )
+                      ) > 0.05
+                    )
+                    and (
+                      (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                        ) > 0
+                      )
+                      unless (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_recent_outages{service=~"site.*",exported_service=""}
+                        ) <= 0
+                      )
+                    )
+                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+                  )
+                )
+                or ALERTS{alertname="ServiceFailsOften",component="site"}
+              )
+            ),
+            "target_site", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
+            humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The provider checks another URL than the one that users need. That matters only if another site could serve them. An
+      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - alert: SiteProviderCheckMisleads
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
+          and (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+          and on (namespace, env, environment, team) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 1
+          )
+        for: 2m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: "{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider"
+          description: >-
+            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
+            to move DNS manually. Let the provider check the URL that users need.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1915,416 +2367,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: site-probe-normal
-    interval: 15s
-    rules:
-      # Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - record: site:unreached_since_timestamp_seconds
-        expr: >-
-          (
-            last_over_time(site:unreached_since_timestamp_seconds[1m])
-            or (
-              time()
-              * (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                  )
-                ) == 1
-              )
-            )
-          )
-          and on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 1
-          )
-          and on (namespace, env, environment, team, target_site) (
-            (
-              (
-                group by (namespace, env, environment, team, target_site) (
-                  site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                  or (
-                    site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
-                    and on (namespace, env, environment, team, target_site) last_over_time(site_observer_info[1d])
-                  )
-                )
-                and on (namespace, env, environment, team, target_site) (
-                  postgres_ha_member_up or redis_sentinel_node_site_info
-                )
-                unless on (namespace, env, environment, team, target_site) (
-                  (
-                    site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
-                    and present_over_time(site_check_failure_info[89s])
-                  )
-                  or (
-                    max by (namespace, env, environment, team, job, instance, target_site) (
-                      site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                      and present_over_time(site_check_last_success_timestamp_seconds[89s])
-                    )
-                    unless (
-                      max by (namespace, env, environment, team, job, instance, target_site) (
-                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
-                      )
-                      <= max by (namespace, env, environment, team, job, instance, target_site) (
-                        site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                        and on (namespace, env, environment, team, job, instance, target_site, check)
-                          site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
-                      )
-                    )
-                  )
-                )
-              )
-              or (
-                group by (namespace, env, environment, team, target_site) (
-                  postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                )
-                and on (namespace, env, environment, team, target_site)
-                  group by (namespace, env, environment, team, scope, target_site) (
-                    label_join(
-                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                      and present_over_time(ha_cause_info[89s]),
-                      "target_site", "", "who"
-                    )
-                  )
-                unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
-              )
-            )
-            unless on (namespace, env, environment, team, target_site) (
-              group by (namespace, env, environment, team, target_site) (
-                (
-                  (
-                    postgres_ha_member_state{state=~"primary|read_only|standby"}
-                    and present_over_time(postgres_ha_member_state[89s])
-                  ) == 1
-                )
-                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                or (
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, master_name, node) (
-                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                  )
-                )
-              )
-              or (site_observer_info and present_over_time(site_observer_info[89s]))
-            )
-          )
-
-      # A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell
-      # silent. This alert outlasts those that it holds back. Thresholds: site:link_patience_seconds = 30.
-      - alert: SiteLinkDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site) (
-              (
-                site_check_last_success_timestamp_seconds{check="public"}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or site_check_last_success_timestamp_seconds{check="public"}
-            )
-            - on (namespace, env, environment, team, target_site) max by (namespace, env, environment, team, target_site) (
-              site:unreached_since_timestamp_seconds and present_over_time(site:unreached_since_timestamp_seconds[89s])
-            )
-          ) > 30
-        keep_firing_for: 3m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: the link to this site is down, and the site still serves its users; do not promote
-          description: >-
-            The site responds at its public address, but its servers do not respond from here{{ with printf
-            "site_check_cause_info{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check" }} ({{ first . |
-            label "check" }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication
-            between the sites has stopped. Check the tunnel from both ends. If SiteDown fires for this site, this no longer
-            applies.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLinkDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - alert: SiteAddressDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site, address) (
-              site_address_up and present_over_time(site_address_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
-            printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
-            or repair the server behind it.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The provider checks another URL than the one that users need. That matters only if another site could serve them. An
-      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - alert: SiteProviderCheckMisleads
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
-          and (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-          and on (namespace, env, environment, team) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 1
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider"
-          description: >-
-            The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
-            to move DNS manually. Let the provider check the URL that users need.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteProviderCheckMisleads.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Checks that should page and cannot. One that only waits for its first turn has no cause. An exporter inside a site
-      # cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - record: site:paging_check_unknown
-        expr: >-
-          group by (namespace, env, environment, team, target_site, check, is) (
-            site_check_cause_info and present_over_time(site_check_cause_info[89s])
-            and on (namespace, env, environment, team, target_site, check) site_check_pages
-          )
-          unless on (namespace, env, environment, team, target_site, check) site_check_up
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-
-      # All checks share one alert, because they usually become unknown together.
-      - alert: SiteNobodyLooking
-        expr: >-
-          (
-            max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
-            unless on (namespace, env, environment, team, scope) (
-              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-          )
-          or label_replace(
-            count by (namespace, env, environment, team) (
-              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-            ),
-            "scope", "none", "", ""
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
-            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
-            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
-            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
-            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
-            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
-          description: >-
-            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
-            observed.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
-      - record: site:exporters_out_of_reach
-        expr: >-
-          count by (namespace, env, environment, team) (
-            label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
-            )
-          )
-          == count by (namespace, env, environment, team) (up{job="site-probe"})
-
-      # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
-      # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
-      # several environments at once. Another program's target in this job does not replace an exporter. Thresholds:
-      # site:shared_address_seconds = 900.
-      - alert: SiteNoExporter
-        expr: >-
-          (
-            (
-              group by (namespace, env, environment, team) (
-                last_over_time(site_down_objective_seconds[1d])
-                unless on (job, instance) (
-                  site_down_objective_seconds
-                  unless on (job, instance) (
-                    up == 0
-                    or (
-                      (
-                        300
-                        * count_over_time(
-                          (count by (job, instance) (group by (namespace, env, environment, team, job, instance) (site_down_objective_seconds)) > 1)[1d:5m]
-                        )
-                      ) > 900
-                    )
-                  )
-                )
-              )
-              unless on (namespace, env, environment, team) (
-                site_down_objective_seconds
-                or (
-                  sentinel_exporter_build_info{job="site-probe"}
-                  and on (namespace, env, environment, team, job, instance) last_over_time(site_down_objective_seconds[1d])
-                )
-              )
-            )
-            or (
-              group by (namespace, env, environment, team) (up{job="site-probe"})
-              unless on (namespace, env, environment, team) (up{job="site-probe"} == 1 or site_down_objective_seconds)
-            )
-            or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
-          )
-          unless site:exporters_out_of_reach
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-          job: site-probe
-        annotations:
-          summary: "site-probe: no exporter responds"
-          description: >-
-            Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored, and no
-            other alert of this rule file can fire. Start the exporter, which also serves the runbook.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: SiteReloadFailed
         expr: >-
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
@@ -2395,77 +2437,6 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: ExporterLabelsRenamed
-        expr: >-
-          group by (namespace, env, environment, team, job) (
-            ha_look_interval_seconds{exported_service=~"site|site_path"}
-            or ha_look_interval_seconds{service=~"site|site_path",exported_scope!="",exported_service=""}
-            or site_info{exported_target_site!=""}
-            or site_info{exported_role!=""}
-            or site_dns_active{exported_record!=""}
-            or site_dns_active{exported_resolver!=""}
-            or site_check_up{exported_check!=""}
-            or site_check_failure_info{exported_reason!=""}
-            or site_dependency_up{exported_dependency!=""}
-            or site_address_up{exported_address!=""}
-            or site_anchor_up{exported_anchor!=""}
-            or site_wireguard_up{exported_peer!=""}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: "{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true"
-          description: >-
-            The target has a label that the exporter also uses, usually `service` or `endpoint`. Dashboards and reports are
-            incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
-            `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
-            target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # An environment has one public name. Exporters that query different names watch different services.
-      - alert: ServiceNameConflict
-        expr: >-
-          count by (namespace, env, environment, team) (group without (record, resolver, target_site) (site_dns_active))
-          > max by (namespace, env, environment, team) (
-            count by (namespace, env, environment, team, record) (group without (resolver, target_site) (site_dns_active))
-          )
-        for: 5m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: "public service: exporters use this name for different servers"
-          description: >-
-            The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
-            the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - record: site:unexpected_failover_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (
-            timestamp(site_failovers_unexpected_total) and irate(site_failovers_unexpected_total[3m]) > 0
-          )
 
       # The rule subtracts instead of using increase(), which extrapolates. Thresholds: site:event_window_seconds = 3600.
       - alert: SiteFailoverUnexpected
@@ -2558,6 +2529,38 @@ groups:
   - name: site-probe-slow
     interval: 1m
     rules:
+      - alert: SiteResolverDown
+        expr: >-
+          site:resolver_fails:fresh
+          or max by (namespace, env, environment, team, scope) (
+            label_replace(
+              ha_cause_info{cause="name_server_fails",exported_service=""} and present_over_time(ha_cause_info[89s]),
+              "scope", "$1", "who", "(.+)"
+            )
+          )
+        for: 5m
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: this resolver {{ with printf
+            "ha_cause_info{service='site',scope='all',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ first . | label "is"
+            }}{{ else }}is down{{ end }}, and others serve their clients
+          description: >-
+            Clients with a second resolver wait slightly longer for each name. Clients with only this one cannot reach the
+            service. If it is a Pi-hole, pihole-exporter shows the reason.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteResolverDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteSlow
         expr: >-

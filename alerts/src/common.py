@@ -261,9 +261,13 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
     """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
     unless_behind_link = f"unless on (service, scope) {last_outage_behind_link(prefix, match)}" if spans_sites else ""
     too_long = f"{prefix}:last_outage_low_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
+    overdue = f"{prefix}:overdue_outage_seconds"
+    open_too_long = f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"
     return [
         start_time(prefix, job),
         reported_outage(prefix, match),
+        record(overdue, f"{open_too_long} unless on (scope) {prefix}:behind_link", stays_true=True,
+               why="An outage that already exceeds the objective.") if spans_sites else define(overdue, open_too_long),
         record(
             f"{prefix}:last_outage_low_seconds",
             why="""
@@ -360,7 +364,7 @@ def weakened(begin: str, prefix: str, service: str, scope: str) -> list[Rule]:
 def rto_missed(prefix: str) -> str:
     """The seconds of an outage that takes or took too long, for as long as an event is an alert."""
     return f"""(
-              ({prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds)
+              {prefix}:overdue_outage_seconds
               or
               ({prefix}:last_outage_low_seconds > on (service, scope) {prefix}:rto_objective_seconds)
               or

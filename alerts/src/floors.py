@@ -110,7 +110,7 @@ def failing_again(file: RuleFile, more_services: str = "", inside: str = "") -> 
         threshold(f"{file.prefix}:often_down_ratio", 0.12, "The share of downtime that all exporters must see for such a page."),
         threshold(f"{file.prefix}:fails_often_ratio", 0.025, "The same for such a ticket."),
         record(
-            f"{file.prefix}:failing_again",
+            f"{file.prefix}:failing_again", stays_true=True,
             why="The lowest share counts, if all exporters have just seen a failure. One alone may have network problems.",
             expr=f"""
                 min by (service, scope) ({share})

@@ -1,41 +1,23 @@
-"""Compiles the rules of a file for the user's settings, and arranges them in groups.
-
-A rule is always in the same group as the recording rules that it reads, so the order of groups never matters.
-"""
+"""Compiles the rules of a file for the user's settings, and arranges them in groups."""
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from floors import TUNED_ALERTS
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from rewrite import WAS_RENAMED, Rewriter
-from rule import FOR_ALERTMANAGER, P0, P1, SEVERITIES, Alert, Named, Rule, RuleFile, Threshold, record
+from rule import P0, P1, SEVERITIES, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
+from schedule import MOST_RULES, NORMAL_INTERVAL, SLOW_INTERVAL, TICKET_INTERVAL, Part, parts_of, seconds
 from settings import EXPORTERS, LINKS, Settings
 
-MOST_RULES = 20  # In one group. This is Mimir's default limit.
 MOST_DEPTH = 2  # Recording rules between a P0 or P1 and the exporters' series.
-NORMAL_INTERVAL = "15s"  # Of rules that no P0 needs, unless their file is evaluated even less often.
-SLOW_INTERVAL = "1m"  # Of warnings that wait for five minutes or more.
 LOOKBACK_SECONDS = 300  # An alert that waits this long outlasts a series that was never marked stale.
 # The shared series that month.yml and global/sentinel.yml read.
 READ_BY_OTHER_FILES = {"ha_service_up", "ha_active", "ha_unavailable_seconds_total", "ha_failovers_total"}
 TEMPLATE_LABEL = re.compile(r'([lL]abels\.|[lL]abel ")(\w+)')
 TEMPLATE_QUERY = re.compile(r'printf "([^"]*)"((?: (?:\$labels|\.Labels)\.\w+)*) \| query|\bquery "([^"]*)"')
-
-
-@dataclass(frozen=True)
-class Compiled:
-    """A rule as Prometheus loads it."""
-    kind: str  # "record" or "alert".
-    name: str
-    expr: Node
-    comment: str = ""
-    durations: dict[str, str] = field(default_factory=dict)
-    labels: dict[str, str] = field(default_factory=dict)
-    annotations: dict[str, str] = field(default_factory=dict)
-    queried: frozenset[str] = frozenset()  # The series that its templates read.
 
 
 @dataclass(frozen=True)
@@ -71,14 +53,14 @@ class Compiler:
                 return Compiled("record", rule.name, self.rewriter.rewrite(f"vector({rule.name})"),
                                 f"{rule.why} Recorded for runbooks and dashboards; the rules contain the number itself.")
             if isinstance(rule, Named):
-                return Compiled("record", rule.name, self._expression(rule), self._comment(rule))
+                return Compiled("record", rule.name, self._expression(rule), self._comment(rule), stays_true=rule.stays_true)
             return self._alert(rule)
         except ValueError as error:
             raise ValueError(f"{rule.name}: {error}") from None
 
     def _expression(self, rule: Named | Alert) -> Node:
         source = _source_of(rule) if isinstance(rule, Alert) else rule.expr
-        is_patient = isinstance(rule, Alert) and _seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
+        is_patient = isinstance(rule, Alert) and seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
         if is_patient or self.file.group not in EXPORTERS:
             return self.rewriter.rewrite(source)
         may_be_late = isinstance(rule, Alert) and rule.priority != P0
@@ -168,20 +150,6 @@ def _check_depth(rules: list[Compiled]) -> None:
             raise ValueError(f"{rule.name}: reads through {depth} recording rules, more than {MOST_DEPTH}")
 
 
-def _connected(rules: list[Compiled]) -> list[list[Compiled]]:
-    """Splits the rules into the smallest sets that read no recorded series of another set."""
-    recorded = {rule.name for rule in rules if rule.kind == "record"}
-    sets: list[set[str]] = []
-    for rule in rules:
-        names = {rule.name} | (names_in(rule.expr) | rule.queried) & recorded
-        sets = [one for one in sets if not one & names] + [names.union(*(one for one in sets if one & names))]
-    parts = [[rule for rule in rules if rule.name in names] for names in sets]
-    for part in parts:
-        if len(part) > MOST_RULES:
-            raise ValueError(f"more than {MOST_RULES} rules depend on each other: {', '.join(rule.name for rule in part)}")
-    return sorted(parts, key=lambda part: rules.index(part[0]))
-
-
 def _packed(name: str, interval: str, rules: list[Compiled], parts: list[list[Compiled]], comment: str = "") -> list[Group]:
     bins: list[list[Compiled]] = []
     for part in parts:
@@ -192,36 +160,24 @@ def _packed(name: str, interval: str, rules: list[Compiled], parts: list[list[Co
             for number, one in enumerate(bins, 1)]
 
 
-def _interval_of(part: list[Compiled], file: RuleFile) -> str:
-    alerts = [rule for rule in part if rule.kind == "alert"]
-    if file.interval == SLOW_INTERVAL or any(rule.labels["priority"] in (P0, FOR_ALERTMANAGER) for rule in alerts):
-        return file.interval
-    is_patient = all(rule.labels["priority"] != P1 and _seconds(rule.durations.get("for", "")) >= 300 for rule in alerts)
-    return SLOW_INTERVAL if alerts and is_patient else NORMAL_INTERVAL
-
-
-def _seconds(duration: str) -> int:
-    return sum(int(number) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[unit] for number, unit in re.findall(r"(\d+)(\w)", duration))
-
-
-def _arranged(name: str, file: RuleFile, rules: list[Compiled], parts: list[tuple[str, list[Compiled]]],
-              comment: str = "") -> list[Group]:
-    """parts: each with its interval. The groups at the file's own interval have no suffix."""
-    suffixes = {file.interval: "", NORMAL_INTERVAL: "-normal", SLOW_INTERVAL: "-slow"} | {file.interval: ""}
+def _arranged(name: str, file: RuleFile, rules: list[Compiled], parts: list[Part], comment: str = "") -> list[Group]:
+    """The groups at the file's own interval have no suffix."""
+    suffixes = {file.interval: "", NORMAL_INTERVAL: "-normal", TICKET_INTERVAL: "-tickets", SLOW_INTERVAL: "-slow"}
+    suffixes[file.interval] = ""
     return [group for interval, suffix in suffixes.items()
             for group in _packed(name + suffix, interval, rules, [part for its, part in parts if its == interval], comment)]
 
 
-def _corrected_copies(compiler: Compiler, parts: list[tuple[str, list[Compiled]]]) -> list[Group]:
+def _corrected_copies(compiler: Compiler, parts: list[Part]) -> list[Group]:
     file = compiler.file
     intervals = dict.fromkeys(READ_BY_OTHER_FILES, NORMAL_INTERVAL)
-    for interval, part in sorted(parts, key=lambda one: one[0] == file.interval):
+    for interval, part in sorted(parts, key=lambda one: one.interval == file.interval):
         read = {name for rule in part for name in names_in(rule.expr) | rule.queried if name.startswith("ha_")}
         intervals |= dict.fromkeys(read, interval if interval == file.interval else NORMAL_INTERVAL)
     copies = [compiler.compile(record(name, f"""max without (exported_service) (label_join(
                   fresh({name}{{{WAS_RENAMED},exported_service=~"{file.services}"}}), "service", "", "exported_service"))"""))
               for name in sorted(intervals)]
-    return _arranged(f"{file.group}-renamed-labels", file, copies, [(intervals[copy.name], [copy]) for copy in copies], """
+    return _arranged(f"{file.group}-renamed-labels", file, copies, [Part(intervals[copy.name], [copy]) for copy in copies], """
         These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record
         corrected copies of the shared series, so that all alerts still work. ExporterLabelsRenamed fires meanwhile.""")
 
@@ -249,7 +205,7 @@ def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings) -> list
     compiled = [compiler.compile(rule) for rule in rules
                 if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]
     _check_depth(compiled)
-    parts = [(_interval_of(part, file), part) for part in _connected(compiled)]
+    parts = parts_of(compiled, file.interval)
     return _arranged(file.group, file, compiled, parts) + (_corrected_copies(compiler, parts) if file.services else [])
 
 

@@ -3,8 +3,9 @@ import json
 import re
 import textwrap
 
-from groups import Compiled, Group
+from groups import Group
 from promql import lines_of
+from rule import Compiled
 from settings import Settings
 
 WIDTH = 125

@@ -236,7 +236,7 @@ RULES: list[Rule] = [
                   < scalar(postgres:freshness_seconds)
               )
             )"""),
-    record(
+    define(
         "postgres:one_leader",
         why="""
             Every member reports its role, and at most one accepts writes. A member that does not respond may still
@@ -1128,7 +1128,7 @@ RULES: list[Rule] = [
     *last_outage("postgres", "postgres-ha", 'service=~"postgres.*"', spans_sites=True),
     alert(
         "PostgresRtoMissed", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr=f"max by (scope) {rto_missed('postgres')} unless on (scope) postgres:behind_link",
+        expr=f"max by (scope) {rto_missed('postgres')}",
         summary="""
             {{ $labels.scope }}: clients could not write for at least {{ $value | humanizeDuration }}, longer than
             the objective""",

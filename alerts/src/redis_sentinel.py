@@ -861,7 +861,7 @@ RULES: list[Rule] = [
     *last_outage("redis", "redis-sentinel", 'service="redis"', spans_sites=True),
     alert(
         "RedisRtoMissed", P2, labels={"master_name": "{{ $labels.scope }}"},
-        expr=f"{rto_missed('redis')} unless on (scope) redis:behind_link",
+        expr=rto_missed("redis"),
         summary="""
             {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the
             objective""",

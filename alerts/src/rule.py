@@ -7,6 +7,8 @@ becomes a comment in the generated file.
 from dataclasses import dataclass, field
 from typing import NamedTuple, Union
 
+from promql import Node
+
 # The priority decides who is notified, and when. Alerts FOR_ALERTMANAGER only inhibit other alerts or serve as a heartbeat.
 P0, P1, P2, P3, FOR_ALERTMANAGER = "P0", "P1", "P2", "P3", "none"
 SEVERITIES = {P0: "critical", P1: "critical", P2: "warning", P3: "info", FOR_ALERTMANAGER: "none"}
@@ -50,6 +52,7 @@ class Named:
     why: str
     recorded: bool
     inlined: bool
+    stays_true: bool = False
 
 
 @dataclass(frozen=True)
@@ -70,6 +73,20 @@ class Alert:
     covered_by: dict[str, str] = field(default_factory=dict)
 
 
+@dataclass(frozen=True)
+class Compiled:
+    """A rule as Prometheus loads it."""
+    kind: str  # "record" or "alert".
+    name: str
+    expr: Node
+    comment: str = ""
+    durations: dict[str, str] = field(default_factory=dict)
+    labels: dict[str, str] = field(default_factory=dict)
+    annotations: dict[str, str] = field(default_factory=dict)
+    queried: frozenset[str] = frozenset()  # The series that its templates read.
+    stays_true: bool = False
+
+
 Rule = Union[Threshold, Named, Alert]
 alert = Alert
 
@@ -85,6 +102,8 @@ def define(name: str, expr: str, why: str = "", recorded: bool = False) -> Named
     return Named(name, expr, why, recorded, inlined=True)
 
 
-def record(name: str, expr: str, why: str = "") -> Named:
-    """A recording rule. Whatever reads it is placed after it in the same group."""
-    return Named(name, expr, why, recorded=True, inlined=False)
+def record(name: str, expr: str, why: str = "", stays_true: bool = False) -> Named:
+    """A recording rule. schedule.py places it before the pages that read it, in the same group.
+
+    stays_true: it shows that something has happened, so any ticket may act on a value that is one evaluation old."""
+    return Named(name, expr, why, recorded=True, inlined=False, stays_true=stays_true)

@@ -310,9 +310,9 @@
 - {rule: PostgresRtoMissed, name: a number instead of the metric,
    old: "> on (service, scope) postgres:rto_objective_seconds", new: "> 120"}
 - {rule: PostgresRtoMissed, name: closed outages only,
-   old: "(postgres:reported_outage_seconds:fresh > on (service, scope) postgres:rto_objective_seconds) or", new: ""}
+   old: "postgres:overdue_outage_seconds or", new: ""}
 - {rule: PostgresRtoMissed, name: a short open outage hides the long one,
-   old: "(postgres:reported_outage_seconds:fresh > on (service, scope) postgres:rto_objective_seconds) or (postgres:last_outage_low_seconds >", new: "((postgres:reported_outage_seconds:fresh or postgres:last_outage_low_seconds) >"}
+   old: "postgres:overdue_outage_seconds or (postgres:last_outage_low_seconds >", new: "((postgres:reported_outage_seconds:fresh or postgres:last_outage_low_seconds) >"}
 - {rule: "postgres:rto_objective_seconds", alert: PostgresRtoMissed, name: reading counts, too,
    old: "postgres|postgres_rw", new: "postgres.*"}
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: maximum over observers,
@@ -615,7 +615,7 @@
    old: "0 * ha_look_interval_seconds", new: "9999 * ha_look_interval_seconds"}
 - {rule: RedisRtoMissed, name: boundary, old: "(redis:last_outage_low_seconds > on", new: "(redis:last_outage_low_seconds >= on"}
 - {rule: RedisRtoMissed, name: not while it is open,
-   old: "(redis:reported_outage_seconds:fresh > on (service, scope) redis:rto_objective_seconds) or", new: ""}
+   old: "redis:overdue_outage_seconds or", new: ""}
 - {rule: "redis:lost_seconds:low", alert: RedisWritesLost, name: minimum over observers, old: max by, new: min by}
 - {rule: "redis:lost_seconds:low", alert: RedisWritesLost, name: for ever,
    old: "and time() - true_time(ha_last_failover_timestamp_seconds) < scalar(redis:event_window_seconds)", new: ""}
@@ -758,8 +758,8 @@
 - {rule: PiholeRtoMissed, name: a short outage ends it,
    old: "max_over_time(pihole:missed_outage_end_timestamp_seconds[1h])",
    new: "pihole:missed_outage_end_timestamp_seconds"}
-- {rule: PiholeRtoMissed, name: boundary of an open one,
-   old: "(pihole:reported_outage_seconds:fresh > on", new: "(pihole:reported_outage_seconds:fresh >= on"}
+- {rule: "pihole:overdue_outage_seconds", alert: PiholeRtoMissed, name: boundary of an open one,
+   old: "> on", new: ">= on"}
 - {rule: PiholeRtoMissed, name: boundary of one that is over, old: "(pihole:last_outage_low_seconds > on", new: "(pihole:last_outage_low_seconds >= on"}
 - {rule: "pihole:none_resolves", alert: PiholeRtoMissed, name: whoever sees none is right, old: max(, new: min(}
 - {rule: "pihole:none_resolves", alert: PiholeRtoMissed, name: no freshness guard,

@@ -41,7 +41,7 @@ def whatif(scene: Scene, name: str) -> bool:
 def await_rules(scene: Scene) -> None:
     """Waits until every rule has been evaluated on a scrape from after this call."""
     def times() -> list[str]:
-        return [group["lastEvaluation"] for group in scene.prometheus.api("rules")["groups"] if group["interval"] <= 15]
+        return [group["lastEvaluation"] for group in scene.prometheus.api("rules")["groups"] if group["interval"] <= 30]
 
     scrapes = scene.prometheus.query("count_over_time(up[1h])")[0]["value"][1]
     scene.await_scrapes(int(scrapes) + 1)

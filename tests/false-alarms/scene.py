@@ -6,7 +6,7 @@ import pathlib
 import signal
 import tempfile
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Callable, Mapping, Optional, Sequence
 
 import judge
@@ -29,6 +29,7 @@ DOWNTIME_WINDOW_SECONDS = 600
 SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
 LONGEST_FOR_SECONDS = 1800
+TICKET_DELAY_SECONDS = 45  # Tickets are evaluated up to so much later than pages.
 SLOWEST_RULES_SECONDS = 65  # It spans an evaluation of every group.
 # A new Prometheus writes the series ALERTS only from a group's third evaluation, and another group may read it a minute later.
 FIRST_ALERTS_SERIES_SECONDS = 250
@@ -243,6 +244,8 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         if not is_right:
             right_since = now
         awaits_firing = is_right and judge.faults(chosen.expected, seen, timing.must_fire) and now < end + LONGEST_FOR_SECONDS
+        without_tickets = replace(chosen.expected, warns="", quiet="", says="")
+        awaits_tickets = not is_right and not judge.faults(without_tickets, seen) and now < end + TICKET_DELAY_SECONDS
         # Rules that ran before the first scrape have missed the exporter, until their next evaluation.
         predates_scrape = now < began + SLOWEST_RULES_SECONDS and any(each.name.endswith("NoExporter") for each in seen.alerts)
         due = min(end, right_since + QUICK_HOLD_SECONDS) if ends_early else end
@@ -252,7 +255,8 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         # Until then, an exporter's ticket cannot see that a cause's own alert is pending.
         has_early_ticket = now < scene.prometheus_started + FIRST_ALERTS_SERIES_SECONDS and any(
             each.name.endswith("NeedsAttention") and each.name not in seen.declared for each in seen.alerts)
-        if now >= due and not (awaits_firing or predates_scrape or is_settling or has_early_ticket and (violations or not is_right)):
+        awaits_rules = awaits_firing or awaits_tickets or predates_scrape
+        if now >= due and not (awaits_rules or is_settling or has_early_ticket and (violations or not is_right)):
             break
         time.sleep(4 if ends_early or now >= end else end - now)
     if scene.operator:

@@ -1,0 +1,115 @@
+"""Decides how often each rule is evaluated, and which rules must share a group.
+
+A page is in the same group as all recording rules behind it, so it never waits for another group. A ticket shares that group only
+if a recorded value that is one evaluation old could raise it falsely. Otherwise it is evaluated less often, because every
+evaluation costs Prometheus the same whether or not anything has changed.
+"""
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from promql import Call, Node, Selector, Shifted, children, names_in
+from rule import FOR_ALERTMANAGER, P0, P1, Compiled
+
+MOST_RULES = 20  # In one group. This is Mimir's default limit.
+NORMAL_INTERVAL = "15s"  # Of P1 alerts, and of the recording rules that must see every scrape.
+TICKET_INTERVAL = "30s"  # Of tickets that wait less than five minutes. A minute would stretch a wait of 90 s to three minutes.
+SLOW_INTERVAL = "1m"  # Of the other tickets.
+PATIENT_SECONDS = 300
+
+
+class Part(NamedTuple):
+    """Rules that have to be evaluated together, in this order."""
+    interval: str
+    rules: list[Compiled]
+
+
+def seconds(duration: str) -> int:
+    return sum(int(number) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[unit] for number, unit in re.findall(r"(\d+)(\w)", duration))
+
+
+def _is_ticket(rule: Compiled) -> bool:
+    return rule.kind == "alert" and rule.labels["priority"] not in (P0, P1, FOR_ALERTMANAGER)
+
+
+def _waits(rule: Compiled) -> int:
+    return seconds(rule.durations.get("for", ""))
+
+
+def _read(rule: Compiled) -> set[str]:
+    return names_in(rule.expr) | rule.queried
+
+
+def _read_now(node: Node) -> set[str]:
+    if isinstance(node, Shifted):
+        return set()
+    return {node.name} if isinstance(node, Selector) else set().union(*map(_read_now, children(node)))
+
+
+def _read_earlier(node: Node) -> set[str]:
+    """The series whose earlier values the expression reads."""
+    if isinstance(node, Call) and node.function == "present_over_time":
+        return set()
+    return names_in(node) if isinstance(node, Shifted) else set().union(*map(_read_earlier, children(node)))
+
+
+def _behind(alert: Compiled, records: dict[str, Compiled]) -> list[Compiled]:
+    """The alert, and all recording rules on which it depends."""
+    found = {alert.name: alert}
+    while further := {name for rule in found.values() for name in _read(rule) & records.keys()} - found.keys():
+        found |= {name: records[name] for name in further}
+    return list(found.values())
+
+
+def _needs(alert: Compiled, records: dict[str, Compiled], shortest: str) -> Iterator[tuple[str, str]]:
+    """Yields the name of each rule that the alert needs, with the longest interval that will do."""
+    if not _is_ticket(alert):
+        interval = NORMAL_INTERVAL if alert.labels["priority"] == P1 else shortest
+    else:
+        interval = SLOW_INTERVAL if _waits(alert) >= PATIENT_SECONDS else TICKET_INTERVAL
+    for rule in _behind(alert, records):
+        yield rule.name, interval
+        if not _waits(alert):  # It reports an event, which the exporter may replace after one scrape.
+            yield from ((name, NORMAL_INTERVAL) for name in _read_earlier(rule.expr) & records.keys())
+
+
+def _connected(rules: list[Compiled], links: set[tuple[str, str]]) -> list[list[Compiled]]:
+    """Splits the rules into the smallest sets that have no link to another set."""
+    sets: list[set[str]] = []
+    for rule in rules:
+        names = {rule.name} | {record for reader, record in links if reader == rule.name}
+        sets = [one for one in sets if not one & names] + [names.union(*(one for one in sets if one & names))]
+    parts = [[rule for rule in rules if rule.name in names] for names in sets]
+    for part in parts:
+        if len(part) > MOST_RULES:
+            raise ValueError(f"more than {MOST_RULES} rules depend on each other: {', '.join(rule.name for rule in part)}")
+    return sorted(parts, key=lambda part: rules.index(part[0]))
+
+
+def parts_of(rules: list[Compiled], shortest: str) -> list[Part]:
+    """shortest: the interval of the file's most urgent rules. Raises ValueError if a part does not fit into a group."""
+    records = {rule.name: rule for rule in rules if rule.kind == "record"}
+    alerts = [rule for rule in rules if rule.kind == "alert"]
+    needed: dict[str, str] = {}
+    for name, interval in (one for alert in alerts for one in _needs(alert, records, shortest)):
+        needed[name] = min(needed.get(name, interval), interval, key=seconds)
+    intervals = {rule.name: max(needed.get(rule.name, NORMAL_INTERVAL), shortest, key=seconds) for rule in rules}
+    for_pages = {rule.name for alert in alerts if not _is_ticket(alert) for rule in _behind(alert, records)}
+
+    def may_lag(record: Compiled, reader: Compiled) -> bool:
+        outlasts_lag = _waits(reader) >= seconds(intervals[reader.name])
+        reads_only_past = record.name not in _read_now(reader.expr) | reader.queried
+        return reader.name not in for_pages and (record.stays_true or outlasts_lag or reads_only_past)
+
+    reads = [(rule, records[name]) for rule in rules for name in _read(rule) & records.keys()]
+    links = {(reader.name, record.name) for reader, record in reads if not may_lag(record, reader)}
+    # Another group will only do if it is more frequent. Each link can shorten an interval, and so call for further links.
+    while True:
+        parts = [Part(min((intervals[rule.name] for rule in part), key=seconds), part) for part in _connected(rules, links)]
+        actual = {rule.name: seconds(part.interval) for part in parts for rule in part.rules}
+        further = {(reader.name, record.name) for reader, record in reads if actual[record.name] >= actual[reader.name]} - links
+        if not further:
+            return parts
+        links |= further
