@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from floors import TUNED_ALERTS
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
+from pruning import without_site_probe
 from rewrite import WAS_RENAMED, Rewriter
 from rule import P0, P1, SEVERITIES, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
 from schedule import MOST_RULES, NORMAL_INTERVAL, SLOW_INTERVAL, TICKET_INTERVAL, Part, parts_of, seconds
@@ -204,6 +205,8 @@ def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings) -> list
     compiler = Compiler(file, rules, settings)
     compiled = [compiler.compile(rule) for rule in rules
                 if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]
+    if "site-probe" not in settings.exporters and file.group in EXPORTERS:
+        compiled = without_site_probe(compiled)
     _check_depth(compiled)
     parts = parts_of(compiled, file.interval)
     return _arranged(file.group, file, compiled, parts) + (_corrected_copies(compiler, parts) if file.services else [])

@@ -16,7 +16,8 @@ target_labels: {cluster: eu1, namespace: shop-prod}
 # Receivers of your alertmanager.yml. `page` gets P0 and P1. `ticket` gets P2, and defaults to that of your top route.
 receivers: {page: pager, ticket: mail}
 
-# The exporters that you run. The default is those in `targets`, or else all five.
+# The exporters that you run. The default is those in `targets`, or else all five. Without site-probe, the rules leave out
+# what tells a lost site from a broken link.
 exporters: [postgres-ha, redis-sentinel, backup-status]
 
 # Matchers that are added to every series of the exporters. A label that is compared with = is also kept (see below).
