@@ -13,7 +13,11 @@
 // skips the queries that it has not begun within a time budget, and those come first at the next scrape.
 class DatabaseSizes {
  public:
-  static constexpr Statement kList = {"probe_databases", "select oid, datname from pg_database"};
+  // The databases that the role may measure. A denied query would be logged, and counted as a rollback.
+  static constexpr Statement kList = {
+      "probe_databases",
+      "select oid, datname from pg_database where has_database_privilege(oid, 'connect')"
+      " or pg_has_role('pg_read_all_stats', 'usage')"};
 
   struct Query {
     long long oid = 0;

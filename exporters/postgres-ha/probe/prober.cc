@@ -15,8 +15,9 @@
 namespace {
 
 constexpr ProbeMetric kPgUp{"pg_up", ProbeType::kGauge, "Whether the server responds to the exporter's queries."};
-constexpr ProbeMetric kProbeError{"pg_exporter_last_scrape_error", ProbeType::kGauge,
-                                  "Whether series are missing from this page because of an error."};
+constexpr ProbeMetric kProbeError{
+    "pg_exporter_last_scrape_error", ProbeType::kGauge,
+    "Whether series are missing from this page because of an error other than a lack of rights."};
 constexpr ProbeMetric kProbeDuration{"pg_exporter_last_scrape_duration_seconds", ProbeType::kGauge,
                                      "How long it took to collect this page."};
 constexpr ProbeMetric kProbeRequests{"pg_exporter_scrapes_total", ProbeType::kCounter,
@@ -36,7 +37,7 @@ constexpr Statement kProbeSetup = {
 constexpr Statement kProbeContext = {"probe_context",
                                      "select extract(epoch from pg_postmaster_start_time()),"
                                      " extract(epoch from clock_timestamp()), current_setting('server_version_num'),"
-                                     " pg_has_role('pg_monitor', 'usage')"};
+                                     " has_function_privilege(to_regprocedure('pg_ls_waldir()')::oid, 'execute')"};
 
 ConnectionOptions ShowingServerSettings(ConnectionOptions options) {
   options.shows_server_settings = true;
@@ -86,13 +87,15 @@ class PostgresProber : public Prober {
     std::map<const StatisticsQuery*, absl::StatusOr<Rows>> statistics;
   };
 
+  using Collectors = std::map<std::string_view, absl::Status>;
+
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
   absl::Status AddTables(const Deadline& deadline, ProbePage& out);
-  absl::Status AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
+  Collectors AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DataSetBoard> board_;
   const MemberId member_;
@@ -101,7 +104,7 @@ class PostgresProber : public Prober {
   TableStatistics tables_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
-  bool has_monitor_ = true;        // Whether the role had pg_monitor at the last request.
+  bool may_list_wal_ = false;      // As of the last request.
   double start_unix_seconds_ = 0;  // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
   double requests_ = 0;
@@ -148,7 +151,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   }
   std::vector<const StatisticsQuery*> queries = StatisticsQueries(version);
   // A query that is certain to be denied would only fill the server's log.
-  if (!has_monitor_) std::erase_if(queries, [](auto* query) { return query->needs_monitor; });
+  if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
   // Each statement is a group of its own, so that an error affects no other one.
   std::vector<std::vector<Statement>> groups;
   for (auto* query : queries) groups.push_back({query->statement});
@@ -172,13 +175,14 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   results.start_unix_seconds = ToNumber(row[0]).value_or(0);
   results.server_unix_seconds = ToNumber(row[1]).value_or(0);
   results.version = static_cast<int>(ToInteger(row[2]).value_or(0));
-  has_monitor_ = row[3] == "t";
+  may_list_wal_ = row[3] == "t";
   return results;
 }
 
 // A name may have moved, or lead to several servers. The page should describe the one that the polls describe.
 absl::StatusOr<PostgresProber::Results> PostgresProber::QueryPolledServer(const Polled& polled,
                                                                           const Deadline& deadline) {
+  const bool omits_wal = !may_list_wal_;
   auto results = Query(polled.version, deadline);
   const auto is_other_server = [&] {
     return results.ok() && polled.start_unix_seconds != 0 && results->start_unix_seconds != polled.start_unix_seconds;
@@ -188,7 +192,9 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::QueryPolledServer(const 
     if (results.ok()) connection_->DialNext();  // A failed login moves on to the next address by itself.
     results = Query(polled.version, deadline);
   }
-  const bool wrong_queries = results.ok() && StatisticsQueries(results->version) != StatisticsQueries(polled.version);
+  if (!results.ok()) return results;
+  const bool wrong_queries =
+      StatisticsQueries(results->version) != StatisticsQueries(polled.version) || (omits_wal && may_list_wal_);
   return wrong_queries ? Query(results->version, deadline) : results;
 }
 
@@ -229,28 +235,24 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
   return status;
 }
 
-absl::Status PostgresProber::AddResults(const Results& results, const Deadline& deadline, ProbePage& out) {
+PostgresProber::Collectors PostgresProber::AddResults(const Results& results, const Deadline& deadline,
+                                                      ProbePage& out) {
   if (std::exchange(start_unix_seconds_, results.start_unix_seconds) != results.start_unix_seconds) {
     sizes_ = {};
     tables_.Clear();
   }
-  std::map<std::string_view, absl::Status> collectors;
+  Collectors collectors;
   for (auto* query : StatisticsQueries(results.version)) {
     absl::Status& status = collectors[query->collector];
     const auto rows = results.statistics.find(query);
-    if (rows == results.statistics.end() || (query->needs_monitor && !has_monitor_))
-      status.Update(absl::PermissionDeniedError("sessions, standbys and WAL files are hidden: grant pg_monitor"));
+    if (rows == results.statistics.end())
+      status.Update(absl::PermissionDeniedError("the WAL files are hidden: grant pg_monitor"));
     else
       status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, address_, out) : rows->second.status());
   }
   collectors["database"].Update(AddSizes(results, deadline, out));
   if (tables_.enabled()) collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(deadline, out);
-  absl::Status first_error;
-  for (auto& [collector, status] : collectors) {
-    out.Add(kCollectorSuccess, {{"collector", collector}}, status.ok());
-    first_error.Update(status);
-  }
-  return first_error;
+  return collectors;
 }
 
 absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
@@ -263,7 +265,12 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Polled polled = ReadPolls();
   const Deadline limit = deadline.AtMost(polled.is_member ? kLongestProbe : kSilenceUntilDown);
   const auto results = polled.status.ok() ? QueryPolledServer(polled, limit) : polled.status;
-  const absl::Status status = results.ok() ? AddResults(*results, limit, out) : results.status();
+  absl::Status error = results.status();
+  absl::Status denial;
+  for (auto& [collector, status] : results.ok() ? AddResults(*results, limit, out) : Collectors()) {
+    out.Add(kCollectorSuccess, {{"collector", collector}}, status.ok());
+    (absl::IsPermissionDenied(status) ? denial : error).Update(status);
+  }
 
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
@@ -273,11 +280,13 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
-  out.Add(kProbeError, !status.ok());
+  out.Add(kProbeError, !error.ok());
   out.Add(kProbeRequests, ++requests_);
   out.Add(kProbeDuration, Seconds(Clock::now() - begin));
-  // A limit is only logged. Common rules page for an error, and this one may never go away.
-  return status.ok() ? tables_.CheckLimits(Clock::now()) : status;
+  // A limit or a lack of rights is only logged. Common rules page for an error, and these may never go away.
+  error.Update(tables_.CheckLimits(Clock::now()));
+  error.Update(denial);
+  return error;
 }
 
 }  // namespace

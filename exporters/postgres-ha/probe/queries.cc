@@ -109,18 +109,21 @@ std::vector<StatisticsQuery> DatabaseQueries() {
 
 std::vector<StatisticsQuery> SessionQueries() {
   return {
+      // Without pg_monitor, the server hides the state and type of other roles' sessions. They count all the same, with
+      // an empty state, because the usual alerts on connections add up this metric.
       {.collector = "stat_activity",
        .statement = {"probe_activity",
-                     "select d.datname, state, usename, application_name, backend_type, wait_event_type, wait_event,"
-                     " count(*), coalesce(extract(epoch from now() - min(xact_start)), 0)"
+                     "select d.datname,"
+                     " coalesce(state, case when usename is not null and backend_type is null then '' end),"
+                     " usename, application_name, backend_type, wait_event_type, wait_event, count(*),"
+                     " case when count(state) > 0 then coalesce(extract(epoch from now() - min(xact_start)), 0) end"
                      " from pg_database as d left join pg_stat_activity on datid = d.oid and pid <> pg_backend_pid()"
                      " group by 1, 2, 3, 4, 5, 6, 7"},
        .labels = {"datname", "state", "usename", "application_name", "backend_type", "wait_event_type", "wait_event"},
        .metrics = {Gauge("pg_stat_activity_count", "Sessions with these labels."),
                    Gauge("pg_stat_activity_max_tx_duration", "Age of their oldest open transaction in seconds, or 0.")},
        .always_present = {"active", "idle", "idle in transaction", "idle in transaction (aborted)",
-                          "fastpath function call", "disabled"},
-       .needs_monitor = true},
+                          "fastpath function call", "disabled"}},
       {.collector = "locks",
        .statement = {"probe_locks",
                      "select datname, lower(mode), count(*)"
@@ -180,7 +183,7 @@ std::vector<StatisticsQuery> WalQueries() {
                      " where length(name) = 24 and ltrim(name, '0123456789ABCDEF') = ''"},
        .metrics = {Gauge("pg_wal_segments", "WAL files in pg_wal."),
                    Gauge("pg_wal_size_bytes", "Size of the WAL files in pg_wal.")},
-       .needs_monitor = true},
+       .lists_wal_files = true},
       {.collector = "stat_archiver",
        .statement = {"probe_archiver",
                      "select extract(epoch from now() - last_archived_time), archived_count,"
@@ -205,8 +208,7 @@ std::vector<StatisticsQuery> WalQueries() {
                      " lsn - '0/0', lsn - replay_lsn from pg_stat_replication," WAL_END},
        .labels = {"application_name", "client_addr", "state", "slot_name", "pid"},
        .metrics = {Gauge("pg_stat_replication_pg_current_wal_lsn_bytes", "The end of this server's WAL."),
-                   Gauge("pg_stat_replication_pg_wal_lsn_diff", "Bytes of WAL that the standby has not replayed.")},
-       .needs_monitor = true},
+                   Gauge("pg_stat_replication_pg_wal_lsn_diff", "Bytes of WAL that the standby has not replayed.")}},
   };
 }
 

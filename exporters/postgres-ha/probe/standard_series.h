@@ -19,9 +19,8 @@ struct StatisticsQuery {
   std::vector<std::string_view> always_present = {};
   // The range of server_version_num that has these columns.
   int from_version = 0;
-  int before_version = 0;  // 0 means no limit.
-  // Without pg_monitor the query fails, or silently omits the sessions of other roles.
-  bool needs_monitor = false;
+  int before_version = 0;        // 0 means no limit.
+  bool lists_wal_files = false;  // It fails without the right to call pg_ls_waldir(), which pg_monitor has.
   bool has_server_label = false;
   // Replaces `labels` and `metrics` if the names of the metrics depend on the rows.
   void (*add_row)(const Row& row, ProbePage& out) = nullptr;
