@@ -29,6 +29,8 @@ constexpr ProbeMetric kCollectorSuccess{"pg_scrape_collector_success", ProbeType
 constexpr Duration kSilenceUntilDown = std::chrono::seconds(2);
 constexpr Duration kLongestProbe = std::chrono::seconds(8);
 constexpr Duration kTablesBudget = std::chrono::seconds(2);  // No further database is begun after this.
+// The server keeps a few kilobytes for each table and index that a session has measured.
+constexpr std::size_t kMostTablesOfKeptSession = 1000;
 
 // A database in SQL_ASCII refuses to send names that are not UTF-8, unless the client's encoding is SQL_ASCII, too.
 constexpr Statement kProbeSetup = {
@@ -94,6 +96,7 @@ class PostgresProber : public Prober {
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
+  void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Deadline& deadline, ProbePage& out);
   Collectors AddResults(const Results& results, const Deadline& deadline, ProbePage& out);
 
@@ -214,21 +217,33 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
   return status;
 }
 
+// The exporter's own database needs no further login, which would cost the server more than the queries do.
+void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
+  if (reading.database == options_.database && connection_->owns_session()) {
+    tables_.Record(reading, ReadTables(*connection_, reading, deadline), begin);
+    if (tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
+    return;
+  }
+  ConnectionOptions login = options_;
+  login.database = reading.database;
+  login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
+  Connection connection(std::move(login));
+  const absl::Status allowed = MayLogIn();
+  const TableStatistics::Results results = allowed.ok() ? ReadTables(connection, reading, deadline) : allowed;
+  if (results.ok()) connection.CloseAtServer();
+  tables_.Record(reading, results, begin);
+}
+
 absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out) {
   const auto answers = RunWithTimeouts(*connection_, {{TableStatistics::kList}}, deadline);
   absl::Status status = answers.ok() ? answers->at(0).status() : answers.status();
   if (status.ok()) {
     const Instant begin = Clock::now();
     status = tables_.SetDatabases(*answers->at(0), begin);
-    ConnectionOptions login = options_;
-    if (connection_->shares_session()) {
-      connection_->Close();            // The pool may have no second session.
-      login.session_settings = false;  // PgBouncer would log a refused connection for each database.
-    }
+    if (connection_->shares_session()) connection_->Close();  // The pool may have no second session.
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
       if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;
-      const absl::Status allowed = MayLogIn();
-      tables_.Record(*due, allowed.ok() ? ReadTables(login, *due, deadline) : allowed, begin);
+      ReadTablesOf(*due, begin, deadline);
     }
   }
   status.Update(tables_.AddTo(out, Clock::now()));

@@ -108,7 +108,7 @@ std::shared_ptr<const ProbeTable> ToProbeTable(const TableQuery& query, const Ta
 
 }  // namespace
 
-TableStatistics::Results ReadTables(ConnectionOptions server, const TableStatistics::Reading& reading,
+TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
                                     const Deadline& deadline) {
   std::vector<std::string> texts;
   // One row beyond the limit shows that there are more.
@@ -117,16 +117,13 @@ TableStatistics::Results ReadTables(ConnectionOptions server, const TableStatist
                     " where schemaname !~ '^pg_temp_'"
                     " order by pg_stat_get_live_tuples(relid) + pg_stat_get_dead_tuples(relid) desc, relid limit " +
                     std::to_string(reading.limit + 1) + ") select schemaname, relname, " + query.columns.text);
+  const bool has_usual_text = reading.limit == TableStatistics::kMaxTables;
   std::vector<std::vector<Statement>> groups;
   for (std::size_t i = 0; i < texts.size(); ++i)
-    groups.push_back({kTablesSetup, {TableQueries()[i].columns.name, texts[i].c_str()}});
+    groups.push_back({kTablesSetup, {TableQueries()[i].columns.name, texts[i].c_str(), has_usual_text}});
 
-  server.database = reading.database;
-  Connection connection(std::move(server));
-  const Deadline limit = deadline.AtMost(kLongestTablesSession);
-  auto answers = connection.Run(groups, limit);
+  auto answers = connection.Run(groups, deadline.AtMost(kLongestTablesSession));
   if (!answers.ok()) return answers;
-  connection.CloseAtServer();
   std::vector<absl::StatusOr<Rows>> results;
   for (std::size_t i = 1; i < answers->size(); i += 2) results.push_back(std::move(answers->at(i)));
   return results;

@@ -9,8 +9,8 @@
 
 // The cached statistics of the tables in a server's databases, under the names of postgres_exporter.
 //
-// A server shows them only to a session in the same database. Each is therefore read through a connection of its own,
-// one at a time and once a minute.
+// A server shows them only to a session in the same database. They are therefore read one database at a time, and
+// once a minute.
 class TableStatistics {
  public:
   // The databases that the role may read. A session in a template would make CREATE DATABASE wait.
@@ -32,6 +32,7 @@ class TableStatistics {
   explicit TableStatistics(std::vector<std::string> wanted) : wanted_(std::move(wanted)) {}
   bool enabled() const { return !wanted_.empty(); }
   void Clear() { databases_.clear(); }
+  std::size_t TablesOf(const std::string& database) const { return databases_.at(database).tables; }
 
   // Takes the result of kList. Returns an error if a database that is wanted by name is not in it.
   absl::Status SetDatabases(const Rows& list, Instant now);
@@ -57,6 +58,6 @@ class TableStatistics {
   std::map<std::string, Database> databases_;
 };
 
-// Reads one database through a connection that ends within four seconds. DROP DATABASE waits for five.
-TableStatistics::Results ReadTables(ConnectionOptions server, const TableStatistics::Reading& reading,
+// Reads the database of this connection within four seconds. DROP DATABASE waits for five.
+TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
                                     const Deadline& deadline);
