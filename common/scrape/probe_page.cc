@@ -1,5 +1,6 @@
 #include "common/scrape/probe_page.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "common/metric.h"
@@ -37,6 +38,17 @@ void AppendLabels(std::string& out, std::span<const ProbeLabel> labels) {
   if (!labels.empty()) out += '}';
 }
 
+// `series` ends with the text of its labels, if it has any.
+void AppendFurtherLabel(std::string& series, std::string_view name, std::string_view value) {
+  if (series.ends_with('}'))
+    series.back() = ',';
+  else
+    series += '{';
+  series.append(name).append("=\"");
+  AppendLabelValue(series, value, ProbePage::kMaxLabelValueBytes);
+  series += "\"}";
+}
+
 }  // namespace
 
 void ProbeTable::AddRow(std::span<const ProbeLabel> labels, std::vector<double> values) {
@@ -69,6 +81,8 @@ void ProbePage::AddSample(const ProbeMetric& metric, std::string_view suffix, st
   std::string series = name;
   series += suffix;
   AppendLabels(series, labels);
+  for (auto& [label, text] : common_labels_)
+    if (std::ranges::count(labels, label, &ProbeLabel::first) == 0) AppendFurtherLabel(series, label, text);
   const auto [stored, is_new] = series_.insert(std::move(series));
   if (!is_new) return;
   std::string& lines = FamilyOf(name, metric).lines;
@@ -102,7 +116,9 @@ void ProbePage::Write(const std::function<void(std::string_view)>& sink) const {
     for (auto& [table, index] : family.columns) {
       for (auto& [labels, values] : table->rows_) {
         if (std::isnan(values[index])) continue;
-        piece.append(name).append(labels) += ' ';
+        piece.append(name).append(labels);
+        for (auto& [label, text] : common_labels_) AppendFurtherLabel(piece, label, text);
+        piece += ' ';
         AppendNumber(piece, values[index]);
         piece += '\n';
         if (piece.size() < kPieceBytes) continue;

@@ -47,6 +47,9 @@ class ProbePage {
   static constexpr std::size_t kMaxSamples = 100'000;
   static constexpr std::size_t kMaxLabelValueBytes = 1024;
 
+  // Gives these labels to all samples that are added later, unless a sample has one of that name. The rows of tables
+  // must have none.
+  void SetCommonLabels(std::vector<std::pair<std::string, std::string>> labels) { common_labels_ = std::move(labels); }
   void Add(const ProbeMetric& metric, double value) { AddSample(metric, "", {}, value); }
   void Add(const ProbeMetric& metric, std::span<const ProbeLabel> labels, double value) {
     AddSample(metric, "", labels, value);
@@ -87,6 +90,7 @@ class ProbePage {
   Family& FamilyOf(const std::string& name, const ProbeMetric& metric);
   void AddSample(const ProbeMetric& metric, std::string_view suffix, std::span<const ProbeLabel> labels, double value);
 
+  std::vector<std::pair<std::string, std::string>> common_labels_;
   std::string comment_line_;
   std::map<std::string, Family> families_;  // By the name of the metric.
   std::unordered_set<std::string> series_;

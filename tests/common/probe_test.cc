@@ -44,6 +44,14 @@ TEST(ProbePage, StaysValidWhateverAServerReports) {
             "_1st_setting_{v=\"a\\\"\\n\xef\xbf\xbd\"} 1\n");
 }
 
+TEST(ProbePage, CommonLabelsYieldToThoseOfASample) {
+  ProbePage page;
+  page.SetCommonLabels({{"db", "all"}, {"env", "\""}});
+  page.Add(kCommits, 1);
+  page.Add(kCommits, {{"db", "a"}}, 2);
+  EXPECT_TRUE(page.Render().ends_with("db_commits{db=\"all\",env=\"\\\"\"} 1\ndb_commits{db=\"a\",env=\"\\\"\"} 2\n"));
+}
+
 TEST(ProbePage, LimitsSamplesAndLabelValues) {
   ProbePage page;
   page.Add(kCommits, {{"db", std::string(2000, 'x')}}, 1);
