@@ -127,6 +127,8 @@ checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups ex
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/trace_test
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
+checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc
+  tests/exporters/postgres-ha/drop_in_test COMMAND ${tests}/exporters/postgres-ha/drop_in_test ${PROJECT_BINARY_DIR})
 checks(postgres-ha_probe release
   COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha/probe_versions_test

@@ -9,13 +9,13 @@ namespace {
 constexpr std::size_t kMaxTargetLabels = 32;
 constexpr std::size_t kMaxTargetLabelBytes = 512;
 
+}  // namespace
+
 // Names that begin with two underscores would change how Prometheus scrapes the target.
 bool IsTargetLabelName(const std::string& name) {
   if (name.empty() || name.starts_with("__") || (name[0] >= '0' && name[0] <= '9')) return false;
   return AsciiLower(name).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == name.npos;
 }
-
-}  // namespace
 
 void ReadTargetLabels(Fields& parent, const std::vector<std::string_view>& own, TargetLabels& labels,
                       bool for_prometheus) {

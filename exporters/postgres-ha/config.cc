@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "common/app/configuration.h"
 #include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/endpoint/host_port.h"
@@ -146,6 +147,19 @@ ApplicationOptions ReadApplication(Fields fields, const ConnectionOptions& expor
   return application;
 }
 
+const std::vector<std::string_view> kLabelsOfTables = {"datname", "schemaname", "relname"};
+
+ProbeOptions ReadProbe(Fields fields) {
+  ProbeOptions probe{.direct = fields.Bool("direct", false),
+                     .skipped_collectors = fields.Strings("skip_collectors"),
+                     .skipped_databases = fields.Strings("skip_databases")};
+  ReadTargetLabels(fields, kLabelsOfTables, probe.labels);
+  for (auto& collector : probe.skipped_collectors)
+    if (std::ranges::count(kProbeCollectors, collector) == 0)
+      fields.Error("skip_collectors", "not a collector: '" + collector + "' (like stat_user_tables)");
+  return probe;
+}
+
 void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing& pacing,
                  std::vector<DataSetOptions>& all) {
   DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
@@ -179,6 +193,7 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing
   ReadPoolers(fields, site);
   if (!set.sites.empty()) site.labels = set.sites.front().labels;
   ReadTargetLabels(fields, {"pg_cluster", "target_site", "member"}, site.labels);
+  site.probe = ReadProbe(fields.Map("probe"));
   for (auto& database : fields.Strings("table_statistics")) set.table_databases.push_back(database);
   set.loss_accepted_unix_seconds = std::max(set.loss_accepted_unix_seconds, ReadMoment(fields, "accept_data_loss"));
   if (fields.Has("application")) {
@@ -207,6 +222,10 @@ void UseLocalDefault(std::vector<DataSetOptions>& all, const ConnectionOptions& 
 const SiteOptions* DataSetOptions::Site(const std::string& site) const {
   auto found = std::find_if(sites.begin(), sites.end(), [&](auto& s) { return s.name == site; });
   return found == sites.end() ? nullptr : &*found;
+}
+
+bool IsSeriesLabelName(const std::string& name) {
+  return IsTargetLabelName(name) && name != "instance" && std::ranges::count(kLabelsOfTables, name) == 0;
 }
 
 std::string HaproxyOptions::socket() const {
@@ -246,7 +265,12 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
   ReadConnection(defaults, connection);
   const Pacing pacing = ReadPacing(fields, defaults);
   for (Fields& cluster : fields.Maps("clusters")) ReadCluster(cluster, connection, pacing, all);
-  if (fields.LeftOut("clusters")) UseLocalDefault(all, connection, pacing);
+  if (fields.LeftOut("clusters")) {
+    UseLocalDefault(all, connection, pacing);
+    if (IsSet("PGHOST"))
+      fields.Warn("", "PGHOST is ignored, and the Patroni on this host is monitored: for one server, set DATA_SOURCE_URI "
+                      "to HOST:PORT/DATABASE");
+  }
 
   Fields objectives = fields.Map("objectives");
   double rto = Seconds(objectives.Time("rto", 120s, 1ms, 24h));

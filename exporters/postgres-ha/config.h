@@ -64,6 +64,24 @@ struct ApplicationOptions {
   bool operator==(const ApplicationOptions&) const = default;
 };
 
+// The groups of series that /probe can leave out, under the names of postgres_exporter's collectors.
+constexpr std::string_view kProbeCollectors[] = {
+    "database", "database_wraparound", "locks", "postmaster", "replication", "replication_slots", "roles", "settings",
+    "stat_activity", "stat_archiver", "stat_bgwriter", "stat_checkpointer", "stat_database", "stat_replication",
+    "stat_user_tables", "statio_user_tables", "wal"};
+
+// How /probe serves the members of a site.
+struct ProbeOptions {
+  bool direct = false;  // Each scrape tries the server itself, as postgres_exporter does, whatever the polls find.
+  TargetLabels labels = {};  // For every series.
+  std::vector<std::string> skipped_collectors = {};
+  std::vector<std::string> skipped_databases = {};  // They have no size, and "*" does not stand for them.
+  bool operator==(const ProbeOptions&) const = default;
+};
+
+// Whether a label of this name may be added to every series of /probe.
+bool IsSeriesLabelName(const std::string& name);
+
 struct SiteOptions {
   std::string name;                   // label target_site
   std::vector<std::string> patroni;   // http://host:port; one is enough
@@ -78,6 +96,7 @@ struct SiteOptions {
   std::vector<HaproxyOptions> haproxies;
   EtcdOptions etcd;
   TargetLabels labels;                // of its members in /discovery
+  ProbeOptions probe;
   std::vector<ConnectionOptions> poolers;  // The consoles of PgBouncer.
   std::optional<int> expected_members;  // absent: as many as are known
   std::optional<Duration> failover_time;  // Declares a failover manager other than Patroni, and how long it takes.

@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "exporters/postgres-ha/groups.h"
+#include "exporters/postgres-ha/usual_exporter.h"
 
 namespace {
 
@@ -18,16 +19,18 @@ std::string FromVariables() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  return Main({"postgres-ha-exporter",
-               "Monitors PostgreSQL clusters on all sites and measures their failovers.", 10061,
-               LoadGroups,
-               {{"PATRONI_URL", "the Patroni URL of one member, or several separated by commas"},
-                {"PATRONI_SCOPE", "the name of the cluster [postgres]"},
-                {"PGUSER", "the exporter's role"},
-                {"PGPASSWORD", "its password; or PGPASSWORD_FILE"},
-                {"ROUTE_RW", "HOST:PORT to which applications write"},
-                {"ROUTE_RO", "HOST:PORT from which they read"},
-                {"ETCD_URL", "the URLs of the etcd members, separated by commas; requires PATRONI_SCOPE"}},
-               FromVariables},
+  return Main({.name = "postgres-ha-exporter",
+               .summary = "Monitors PostgreSQL servers and clusters, and measures their outages and failovers.",
+               .port = 10061,
+               .load = LoadGroups,
+               .variables = {{"PATRONI_URL", "the Patroni URL of one member, or several separated by commas"},
+                             {"PATRONI_SCOPE", "the name of the cluster [postgres]"},
+                             {"PGUSER", "the exporter's role"},
+                             {"PGPASSWORD", "its password; or PGPASSWORD_FILE"},
+                             {"ROUTE_RW", "HOST:PORT to which applications write"},
+                             {"ROUTE_RO", "HOST:PORT from which they read"},
+                             {"ETCD_URL", "the URLs of the etcd members, separated by commas; requires PATRONI_SCOPE"}},
+               .from_variables = FromVariables,
+               .replaces = PostgresExporter()},
               argc, argv);
 }

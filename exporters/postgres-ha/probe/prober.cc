@@ -1,4 +1,5 @@
 // Serves /probe for the members of a data set.
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
@@ -62,14 +63,21 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunWithTimeouts(Connection& co
   return wanted;
 }
 
+// The name of a database is in the last column.
+Rows WithoutDatabases(Rows list, const std::vector<std::string>& names) {
+  std::erase_if(list.rows, [&](const Row& row) { return !row.empty() && std::ranges::count(names, row.back()) > 0; });
+  return list;
+}
+
 // Each member has a session of its own, so that a slow statistics query never delays a poll. The
-// session is opened at the first request, and only while the polls find the server up.
+// session is opened at the first request. Unless the probe is direct, that happens only while the polls find the server
+// up.
 //
 // All statistics take one round trip. A second one follows when database sizes are due.
 class PostgresProber : public Prober {
  public:
   PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-                 std::vector<std::string> table_databases);
+                 std::vector<std::string> table_databases, ProbeOptions probe);
   absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
 
  private:
@@ -91,10 +99,16 @@ class PostgresProber : public Prober {
 
   using Collectors = std::map<std::string_view, absl::Status>;
 
+  bool Serves(std::string_view collector) const {
+    return std::ranges::count(probe_.skipped_collectors, collector) == 0;
+  }
+  std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
+  absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
+  bool MayBeUpDespite(const absl::Status& failure) const;
   absl::Status AddSizes(const Results& results, const Deadline& deadline, ProbePage& out);
   void ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline);
   absl::Status AddTables(const Deadline& deadline, ProbePage& out);
@@ -104,22 +118,33 @@ class PostgresProber : public Prober {
   const MemberId member_;
   const std::string address_;
   const ConnectionOptions options_;
+  const ProbeOptions probe_;
+  const std::vector<std::string> table_databases_;
   TableStatistics tables_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
   bool may_list_wal_ = false;      // As of the last request.
   double start_unix_seconds_ = 0;  // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
+  double polled_start_unix_seconds_ = 0;  // As of the last direct request.
   double requests_ = 0;
 };
 
 PostgresProber::PostgresProber(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-                               std::vector<std::string> table_databases)
+                               std::vector<std::string> table_databases, ProbeOptions probe)
     : board_(std::move(board)),
       member_(std::move(member)),
       address_(ToText(HostPort{options.host, options.port})),
       options_(std::move(options)),
-      tables_(std::move(table_databases)) {}
+      probe_(std::move(probe)),
+      table_databases_(std::move(table_databases)),
+      tables_(table_databases_) {}
+
+std::vector<const StatisticsQuery*> PostgresProber::ServedQueries(int version) const {
+  std::vector<const StatisticsQuery*> queries = StatisticsQueries(version);
+  std::erase_if(queries, [&](auto* query) { return !Serves(query->collector); });
+  return queries;
+}
 
 PostgresProber::Polled PostgresProber::ReadPolls() const {
   return board_->With([&](const DataSet& data_set) -> Polled {
@@ -152,7 +177,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
     if (auto allowed = MayLogIn(); !allowed.ok()) return allowed;
     if (auto opened = connection_->Open(deadline); !opened.ok()) return opened;
   }
-  std::vector<const StatisticsQuery*> queries = StatisticsQueries(version);
+  std::vector<const StatisticsQuery*> queries = ServedQueries(version);
   // A query that is certain to be denied would only fill the server's log.
   if (!may_list_wal_) std::erase_if(queries, [](auto* query) { return query->lists_wal_files; });
   // Each statement is a group of its own, so that an error affects no other one.
@@ -185,6 +210,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
 // A name may have moved, or lead to several servers. The page should describe the one that the polls describe.
 absl::StatusOr<PostgresProber::Results> PostgresProber::QueryPolledServer(const Polled& polled,
                                                                           const Deadline& deadline) {
+  if (!polled.status.ok()) return polled.status;
   const bool omits_wal = !may_list_wal_;
   auto results = Query(polled.version, deadline);
   const auto is_other_server = [&] {
@@ -201,9 +227,28 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::QueryPolledServer(const 
   return wrong_queries ? Query(results->version, deadline) : results;
 }
 
+// Any server at the address will do, as for a client. The kept session may be dead without a sign, and must not make a
+// server that is back look down.
+absl::StatusOr<PostgresProber::Results> PostgresProber::QueryDirectly(const Polled& polled, const Deadline& deadline) {
+  const double polled_before = std::exchange(polled_start_unix_seconds_, polled.start_unix_seconds);
+  if (polled_before != 0 && polled_before != polled.start_unix_seconds) connection_->Close();
+  const Polled any_server{.version = polled.version};
+  const bool was_open = connection_->open();
+  auto results = QueryPolledServer(any_server, deadline);
+  const bool has_lost_session = was_open && !results.ok() && connection_->answer() == Answer::kUnreachable;
+  return has_lost_session ? QueryPolledServer(any_server, deadline) : results;
+}
+
+// Whether only this session may be slow, or have found no place. The polls then decide whether the server is up.
+bool PostgresProber::MayBeUpDespite(const absl::Status& failure) const {
+  const Answer answer = connection_->answer();
+  return !probe_.direct || absl::IsResourceExhausted(failure) || IsTimeout(answer) || answer == Answer::kAnswered ||
+         answer == Answer::kFull || answer == Answer::kLimited;
+}
+
 absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& deadline, ProbePage& out) {
   absl::Status status = results.databases.status();
-  if (status.ok()) sizes_.SetDatabases(*results.databases);
+  if (status.ok()) sizes_.SetDatabases(WithoutDatabases(*results.databases, probe_.skipped_databases));
   const auto due = sizes_.DueQueries(Clock::now(), results.server_unix_seconds);
   if (status.ok() && !due.empty()) {
     std::vector<std::vector<Statement>> groups;
@@ -220,7 +265,7 @@ absl::Status PostgresProber::AddSizes(const Results& results, const Deadline& de
 // The exporter's own database needs no further login, which would cost the server more than the queries do.
 void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Instant begin, const Deadline& deadline) {
   if (reading.database == options_.database && connection_->owns_session()) {
-    tables_.Record(reading, ReadTables(*connection_, reading, deadline), begin);
+    tables_.Record(reading, ReadTables(*connection_, reading, probe_.skipped_collectors, deadline), begin);
     if (tables_.TablesOf(reading.database) > kMostTablesOfKeptSession) connection_->Close();
     return;
   }
@@ -229,7 +274,8 @@ void PostgresProber::ReadTablesOf(const TableStatistics::Reading& reading, Insta
   login.session_settings = !connection_->shares_session();  // PgBouncer would log a refused connection each time.
   Connection connection(std::move(login));
   const absl::Status allowed = MayLogIn();
-  const TableStatistics::Results results = allowed.ok() ? ReadTables(connection, reading, deadline) : allowed;
+  const TableStatistics::Results results =
+      allowed.ok() ? ReadTables(connection, reading, probe_.skipped_collectors, deadline) : allowed;
   if (results.ok()) connection.CloseAtServer();
   tables_.Record(reading, results, begin);
 }
@@ -239,7 +285,9 @@ absl::Status PostgresProber::AddTables(const Deadline& deadline, ProbePage& out)
   absl::Status status = answers.ok() ? answers->at(0).status() : answers.status();
   if (status.ok()) {
     const Instant begin = Clock::now();
-    status = tables_.SetDatabases(*answers->at(0), begin);
+    std::vector<std::string> skipped = probe_.skipped_databases;
+    for (const std::string& named : table_databases_) std::erase(skipped, named);
+    status = tables_.SetDatabases(WithoutDatabases(*answers->at(0), skipped), begin);
     if (connection_->shares_session()) connection_->Close();  // The pool may have no second session.
     for (auto due = tables_.Due(begin); due; due = tables_.Due(begin)) {
       if (Clock::now() - begin > kTablesBudget || deadline.Over()) break;
@@ -257,7 +305,7 @@ PostgresProber::Collectors PostgresProber::AddResults(const Results& results, co
     tables_.Clear();
   }
   Collectors collectors;
-  for (auto* query : StatisticsQueries(results.version)) {
+  for (auto* query : ServedQueries(results.version)) {
     absl::Status& status = collectors[query->collector];
     const auto rows = results.statistics.find(query);
     if (rows == results.statistics.end())
@@ -265,21 +313,25 @@ PostgresProber::Collectors PostgresProber::AddResults(const Results& results, co
     else
       status.Update(rows->second.ok() ? AddStatistics(*query, *rows->second, address_, out) : rows->second.status());
   }
-  collectors["database"].Update(AddSizes(results, deadline, out));
-  if (tables_.enabled()) collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(deadline, out);
+  if (Serves("database")) collectors["database"].Update(AddSizes(results, deadline, out));
+  if (tables_.enabled() && (Serves("stat_user_tables") || Serves("statio_user_tables")))
+    collectors["stat_user_tables"] = collectors["statio_user_tables"] = AddTables(deadline, out);
+  std::erase_if(collectors, [&](auto& collector) { return !Serves(collector.first); });
   return collectors;
 }
 
 absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Instant begin = Clock::now();
+  out.SetCommonLabels(probe_.labels);
   connection_ = parked_.Take();
-  if (!connection_) {
+  // A new connection does not wait out the pause after a refused login.
+  if (!connection_ || (probe_.direct && connection_->asks_again() > begin)) {
     connection_ = std::make_unique<Connection>(ShowingServerSettings(options_));
-    connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
+    if (!probe_.direct) connection_->WaitOnlyWhile([this] { return ReadPolls().status.ok(); });
   }
   const Polled polled = ReadPolls();
-  const Deadline limit = deadline.AtMost(polled.is_member ? kLongestProbe : kSilenceUntilDown);
-  const auto results = polled.status.ok() ? QueryPolledServer(polled, limit) : polled.status;
+  const Deadline limit = deadline.AtMost(polled.is_member || probe_.direct ? kLongestProbe : kSilenceUntilDown);
+  const auto results = probe_.direct ? QueryDirectly(polled, limit) : QueryPolledServer(polled, limit);
   absl::Status error = results.status();
   absl::Status denial;
   for (auto& [collector, status] : results.ok() ? AddResults(*results, limit, out) : Collectors()) {
@@ -289,13 +341,14 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
 
   // The server is also up if it responds to the polls, and only this session is slow, lost or was not admitted.
   const bool polls_succeed = polled.status.ok() && ReadPolls().status.ok();
-  out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0));
+  out.Add(kPgUp, results.ok() || (polls_succeed && polled.version != 0 && MayBeUpDespite(results.status())));
   // The polls may need this session's place: under the role's connection limit, or in a pooler's pool.
   if (!polls_succeed || connection_->shares_session()) connection_->Close();
   parked_.Park(std::move(connection_),
                polled.start_unix_seconds != 0 ? polled.start_unix_seconds : start_unix_seconds_);
 
-  out.Add(kProbeError, !error.ok());
+  // postgres_exporter reports a collector that fails only in pg_scrape_collector_success.
+  out.Add(kProbeError, probe_.direct ? !results.ok() : !error.ok());
   out.Add(kProbeRequests, ++requests_);
   out.Add(kProbeDuration, Seconds(Clock::now() - begin));
   // A limit or a lack of rights is only logged. Common rules page for an error, and these may never go away.
@@ -318,6 +371,10 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board) {
       if (servers[id].address.host.empty()) servers[id].address = {address.host, address.port};
       discovered.insert(id);
     }
+    // A direct probe remains when its name turns out to stand for several members.
+    for (auto& site : d.members().configured().sites)
+      for (auto& entry : site.members)
+        if (site.probe.direct) servers[{site.name, entry.name}].address = {entry.host, entry.port, true};
     std::vector<ProbeTarget> probes;
     for (auto& [id, server] : servers) {
       if (!server.address.configured && !discovered.contains(id)) continue;
@@ -327,7 +384,8 @@ std::vector<ProbeTarget> ProbesOf(const std::shared_ptr<DataSetBoard>& board) {
       probe.labels = {{"pg_cluster", d.options().name}, {"target_site", id.site}, {"member", label}};
       for (auto& given : d.options().Site(id.site)->labels) probe.labels.push_back(given);
       const ConnectionOptions& login = d.options().Site(id.site)->connection;
-      probe.Make<PostgresProber>(board, id, At(login, server.address), d.options().table_databases);
+      probe.Make<PostgresProber>(board, id, At(login, server.address), d.options().table_databases,
+                                 d.options().Site(id.site)->probe);
     }
     return probes;
   });

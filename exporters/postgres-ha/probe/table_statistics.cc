@@ -21,7 +21,7 @@ constexpr Statement kTablesSetup = {
     " case when getdatabaseencoding() = 'SQL_ASCII' then set_config('client_encoding', 'SQL_ASCII', true) end"};
 
 struct TableQuery {
-  const char* view;
+  const char* collector;  // Its view has the same name, after "pg_".
   Statement columns;  // The rest of a query that has chosen rows of the view as `t`, with one column for each metric.
   std::vector<ProbeMetric> metrics;
 };
@@ -30,7 +30,7 @@ struct TableQuery {
 // a migration has locked, and the smallest ones if time runs out.
 const std::vector<TableQuery>& TableQueries() {
   static const auto* const kQueries = new std::vector<TableQuery>{
-      {.view = "pg_stat_user_tables",
+      {.collector = "stat_user_tables",
        .columns = {"tables",
                    "seq_scan, seq_tup_read, coalesce(idx_scan, 0), coalesce(idx_tup_fetch, 0), n_tup_ins, n_tup_upd,"
                    " n_tup_del, n_tup_hot_upd, n_live_tup, n_dead_tup, n_mod_since_analyze,"
@@ -61,7 +61,7 @@ const std::vector<TableQuery>& TableQueries() {
                    {"pg_stat_user_tables_autovacuum_count", ProbeType::kCounter, "Vacuums by autovacuum."},
                    {"pg_stat_user_tables_analyze_count", ProbeType::kCounter, "Runs of ANALYZE."},
                    {"pg_stat_user_tables_autoanalyze_count", ProbeType::kCounter, "Analyses by autovacuum."}}},
-      {.view = "pg_statio_user_tables",
+      {.collector = "statio_user_tables",
        .columns = {"table_blocks",
                    "heap_blks_read, heap_blks_hit, coalesce(idx_blks_read, 0), coalesce(idx_blks_hit, 0),"
                    " coalesce(toast_blks_read, 0), coalesce(toast_blks_hit, 0), coalesce(tidx_blks_read, 0),"
@@ -79,7 +79,7 @@ const std::vector<TableQuery>& TableQueries() {
              "Blocks of the TOAST index that were read."},
             {"pg_statio_user_tables_tidx_blocks_hit", ProbeType::kCounter,
              "Blocks of the TOAST index that were cached."}}},
-      {.view = "pg_stat_user_tables",
+      {.collector = "stat_user_tables",
        .columns = {"table_sizes",
                    "pg_table_size(relid), pg_indexes_size(relid) from t"
                    " where clock_timestamp() < statement_timestamp() + interval '1 s' and relid not in"
@@ -109,14 +109,16 @@ std::shared_ptr<const ProbeTable> ToProbeTable(const TableQuery& query, const Ta
 }  // namespace
 
 TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
-                                    const Deadline& deadline) {
+                                    const std::vector<std::string>& skipped_collectors, const Deadline& deadline) {
   std::vector<std::string> texts;
   // One row beyond the limit shows that there are more.
-  for (auto& query : TableQueries())
-    texts.push_back(std::string("with t as (select * from ") + query.view +
+  for (auto& query : TableQueries()) {
+    const std::size_t rows = std::ranges::count(skipped_collectors, query.collector) > 0 ? 0 : reading.limit + 1;
+    texts.push_back(std::string("with t as (select * from pg_") + query.collector +
                     " where schemaname !~ '^pg_temp_'"
                     " order by pg_stat_get_live_tuples(relid) + pg_stat_get_dead_tuples(relid) desc, relid limit " +
-                    std::to_string(reading.limit + 1) + ") select schemaname, relname, " + query.columns.text);
+                    std::to_string(rows) + ") select schemaname, relname, " + query.columns.text);
+  }
   const bool has_usual_text = reading.limit == TableStatistics::kMaxTables;
   std::vector<std::vector<Statement>> groups;
   for (std::size_t i = 0; i < texts.size(); ++i)

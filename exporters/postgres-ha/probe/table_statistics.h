@@ -60,4 +60,4 @@ class TableStatistics {
 
 // Reads the database of this connection within four seconds. DROP DATABASE waits for five.
 TableStatistics::Results ReadTables(Connection& connection, const TableStatistics::Reading& reading,
-                                    const Deadline& deadline);
+                                    const std::vector<std::string>& skipped_collectors, const Deadline& deadline);

@@ -1,0 +1,310 @@
+#include "exporters/postgres-ha/usual_exporter.h"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "common/app/configuration.h"
+#include "common/endpoint/host_port.h"
+#include "common/system/file.h"
+#include "common/text/strings.h"
+#include "exporters/postgres-ha/config.h"
+#include "exporters/postgres-ha/data_source.h"
+
+namespace {
+
+using Warnings = std::vector<std::string>;
+
+constexpr int kDefaultPostgresPort = 5432;
+constexpr std::size_t kMaxSettingFileBytes = 64 << 10;
+constexpr const char* kPartsOfDataSource[] = {"DATA_SOURCE_URI",       "DATA_SOURCE_URI_FILE", "DATA_SOURCE_USER",
+                                              "DATA_SOURCE_USER_FILE", "DATA_SOURCE_PASS",     "DATA_SOURCE_PASS_FILE"};
+
+std::string VariableText(const std::string& name) { return IsSet(name) ? std::getenv(name.c_str()) : ""; }
+
+// Returns nothing if the variable is neither true nor false, as Go spells these.
+std::optional<bool> SwitchVariable(const std::string& name) {
+  const std::string value = AsciiLower(Trim(VariableText(name), " \"'"));
+  if (value == "true" || value == "t" || value == "1") return true;
+  if (value == "false" || value == "f" || value == "0") return false;
+  return std::nullopt;
+}
+
+std::vector<std::string> ListVariable(const std::string& name) {
+  std::vector<std::string> items;
+  for (const std::string& item : Listed(name))
+    if (const std::string_view bare = Trim(item, " \"'"); !bare.empty()) items.emplace_back(bare);
+  return items;
+}
+
+// postgres_exporter has only flags for its collectors. These are the variables that they set here.
+std::string CollectorVariable(std::string_view collector) {
+  return "PG_EXPORTER_COLLECTOR_" + absl::AsciiStrToUpper(std::string(collector));
+}
+
+// The file that NAME_FILE names wins over NAME, and the blanks around its text do not count.
+absl::StatusOr<std::string> FileOrVariable(const std::string& name) {
+  if (!IsSet(name + "_FILE")) return VariableText(name);
+  const auto text = ReadFile(VariableText(name + "_FILE"), kMaxSettingFileBytes);
+  if (!text.ok()) return absl::InvalidArgumentError(name + "_FILE: the file " + std::string(text.status().message()));
+  return std::string(Trim(*text));
+}
+
+// Whether the key password_file finds this password in the file. A pipe can be read only once.
+bool CanBeReadAgain(const std::string& file, const std::string& password) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored) && ReadSecret(file).value_or("") == password;
+}
+
+// The servers that the variables name, as they are given.
+struct GivenSources {
+  std::string variable;
+  std::vector<DataSource> sources;
+  std::string password_file = {};  // If there is one, it holds the password of all sources.
+};
+
+absl::StatusOr<GivenSources> ParseSourceVariable(const std::string& variable, const std::string& text) {
+  auto sources = ParseDataSources(text, /*needs_scheme=*/variable == "DATA_SOURCE_NAME");
+  if (sources.ok()) return GivenSources{variable, *std::move(sources)};
+  return absl::InvalidArgumentError(variable +
+                                    " is not a connection string: " + std::string(sources.status().message()));
+}
+
+absl::StatusOr<GivenSources> ReadSourceInParts() {
+  const auto uri = FileOrVariable("DATA_SOURCE_URI");
+  const auto user = FileOrVariable("DATA_SOURCE_USER");
+  const auto password = FileOrVariable("DATA_SOURCE_PASS");
+  for (const auto* part : {&uri, &user, &password})
+    if (!part->ok()) return part->status();
+  auto given = ParseSourceVariable(IsSet("DATA_SOURCE_URI_FILE") ? "DATA_SOURCE_URI_FILE" : "DATA_SOURCE_URI", *uri);
+  if (!given.ok()) return given;
+  for (DataSource& source : given->sources) {
+    if (!user->empty()) source.user = *user;
+    if (!password->empty()) source.password = *password;
+  }
+  const std::string file = VariableText("DATA_SOURCE_PASS_FILE");
+  if (!password->empty() && CanBeReadAgain(file, *password)) given->password_file = file;
+  return given;
+}
+
+absl::StatusOr<GivenSources> ReadGivenSources(Warnings& warnings) {
+  if (!IsSet("DATA_SOURCE_NAME")) return ReadSourceInParts();
+  for (const std::string part : kPartsOfDataSource)
+    if (IsSet(part)) warnings.push_back(part + " is ignored, because DATA_SOURCE_NAME is set");
+  return ParseSourceVariable("DATA_SOURCE_NAME", VariableText("DATA_SOURCE_NAME"));
+}
+
+std::string IgnoredParameterWarning(const std::string& variable, const std::string& parameter) {
+  static constexpr std::pair<std::string_view, std::string_view> kEquivalents[] = {
+      {"application_name", "the exporter's sessions are called sentinel_exporter"},
+      {"channel_binding", "set PGCHANNELBINDING"},
+      {"connect_timeout", "a scrape waits for at most 8 s"},
+      {"passfile", "set PGPASSFILE"},
+      {"service", "give the host, port and database"},
+      {"ssl_min_protocol_version", "set PGSSLMINPROTOCOLVERSION"},
+      {"sslcrl", "set PGSSLCRL"},
+      {"sslsni", "set PGSSLSNI"}};
+  if (parameter.empty())
+    return variable + ": an unknown parameter is ignored; if it is part of the password, escape or quote that";
+  const std::string ignored = variable + ": the parameter " + parameter + " is ignored";
+  for (auto& [name, equivalent] : kEquivalents)
+    if (name == parameter) return ignored + ": " + std::string(equivalent);
+  return ignored;
+}
+
+// Returns the file of the system's certificate authorities. Before version 16, libpq has no name for them.
+std::string SystemCaFile() {
+  if (IsSet("SSL_CERT_FILE")) return VariableText("SSL_CERT_FILE");
+  for (const char* file : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"})
+    if (access(file, R_OK) == 0) return file;
+  return "system";
+}
+
+std::string NameOfOwnUser() {
+  const passwd* entry = getpwuid(geteuid());
+  return entry != nullptr ? entry->pw_name : "postgres";
+}
+
+// Fills in libpq's variables, and then the defaults of postgres_exporter's driver, some of which are not libpq's.
+DataSource WithDefaults(DataSource source) {
+  const auto complete = [](std::string& field, const std::string& variable, const std::string& or_else) {
+    if (field.empty()) field = IsSet(variable) ? VariableText(variable) : or_else;
+  };
+  complete(source.host, "PGHOST", "localhost");
+  if (source.port == 0) source.port = ParseExact<int>(VariableText("PGPORT")).value_or(kDefaultPostgresPort);
+  complete(source.user, "PGUSER", NameOfOwnUser());
+  complete(source.database, "PGDATABASE", source.user);
+  complete(source.sslrootcert, "PGSSLROOTCERT", "");
+  complete(source.sslmode, "PGSSLMODE", source.sslrootcert == "system" ? "verify-full" : "require");
+  const bool has_own_cas = access((VariableText("HOME") + "/.postgresql/root.crt").c_str(), R_OK) == 0;
+  const bool lacks_cas = source.sslrootcert.empty() && source.sslmode.starts_with("verify-") && !has_own_cas;
+  if (lacks_cas || source.sslrootcert == "system") source.sslrootcert = SystemCaFile();
+  return source;
+}
+
+// The rules take exporters that report the same pg_cluster for observers of one cluster. So a local server is named
+// after this machine.
+std::string ClusterNameOf(const DataSource& source) {
+  const bool is_local =
+      source.host.starts_with('/') || source.host == "localhost" || source.host == "127.0.0.1" || source.host == "::1";
+  char machine[256] = {};
+  const std::string host = is_local && gethostname(machine, sizeof machine - 1) == 0 ? machine : source.host;
+  return source.port == kDefaultPostgresPort ? host : ToText({host, source.port});
+}
+
+std::vector<std::string> ConstantLabels(Warnings& warnings) {
+  std::map<std::string, std::string> labels;
+  for (const std::string& item : ListVariable("PG_EXPORTER_CONSTANT_LABELS")) {
+    const std::vector<std::string_view> parts = Split(item, '=');
+    const std::string name(Trim(parts[0]));
+    if (parts.size() == 2 && IsSeriesLabelName(name))
+      labels[name] = Trim(parts[1], " \"'");
+    else
+      warnings.push_back(
+          "PG_EXPORTER_CONSTANT_LABELS: an item is ignored, because it is not name=value or the name is reserved");
+  }
+  std::vector<std::string> entries;
+  for (auto& [name, value] : labels)
+    if (!value.empty()) entries.push_back(Quoted(name) + ": " + Quoted(value));
+  return entries;
+}
+
+std::string ProbeYaml(Warnings& warnings) {
+  std::vector<std::string> skipped;
+  for (std::string_view collector : kProbeCollectors)
+    if (SwitchVariable(CollectorVariable(collector)) == false) skipped.emplace_back(collector);
+  if (SwitchVariable("PG_EXPORTER_DISABLE_SETTINGS_METRICS") == true) skipped.emplace_back("settings");
+  return MapOf("probe",
+               {"direct: true", MapOf("labels", ConstantLabels(warnings)), "skip_collectors: " + QuotedList(skipped),
+                "skip_databases: " + QuotedList(ListVariable("PG_EXPORTER_EXCLUDE_DATABASES"))});
+}
+
+std::vector<std::string> DiscoveredDatabases() {
+  if (SwitchVariable("PG_EXPORTER_AUTO_DISCOVER_DATABASES") != true) return {};
+  std::vector<std::string> included = ListVariable("PG_EXPORTER_INCLUDE_DATABASES");
+  if (included.empty()) return {"*"};
+  for (const std::string& excluded : ListVariable("PG_EXPORTER_EXCLUDE_DATABASES")) std::erase(included, excluded);
+  return included;
+}
+
+// One server, which several connection strings may name with different databases. The first gives the login.
+struct UsualServer {
+  DataSource login;
+  std::vector<std::string> databases;
+
+  std::string member() const { return ToText({login.host, login.port}); }
+};
+
+std::vector<UsualServer> GroupByServer(const std::vector<DataSource>& sources) {
+  std::vector<UsualServer> servers;
+  for (const DataSource& given : sources) {
+    const DataSource source = WithDefaults(given);
+    auto server = std::ranges::find_if(
+        servers, [&](const UsualServer& known) { return ClusterNameOf(known.login) == ClusterNameOf(source); });
+    if (server == servers.end()) server = servers.insert(server, {source, DiscoveredDatabases()});
+    server->databases.push_back(source.database);
+  }
+  return servers;
+}
+
+std::string ClusterYaml(const UsualServer& server, const std::string& password_file, const std::string& probe) {
+  const auto entry = [](const std::string& key, const std::string& value) {
+    return value.empty() ? "" : key + ": " + Quoted(value);
+  };
+  const DataSource& login = server.login;
+  std::string password =
+      password_file.empty() ? entry("password", login.password) : entry("password_file", password_file);
+  if (password.empty()) password = GivenSecret("password", "PGPASSWORD");
+  const std::string member =
+      MapOf({entry("name", server.member()), entry("host", login.host), "port: " + std::to_string(login.port)});
+  // Nothing tells how far away the server is, so the polls wait as long as for another site.
+  return MapOf({entry("name", ClusterNameOf(login)), ListOf("members", {member}), entry("user", login.user), password,
+                entry("database", login.database), entry("sslmode", login.sslmode),
+                entry("sslrootcert", login.sslrootcert), entry("sslcert", login.sslcert), entry("sslkey", login.sslkey),
+                "query_timeout: 2s", "table_statistics: " + QuotedList(server.databases), probe});
+}
+
+absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
+  Warnings warnings;
+  const auto given = ReadGivenSources(warnings);
+  if (!given.ok()) return given.status();
+  for (const DataSource& source : given->sources)
+    for (const std::string& parameter : source.other_parameters)
+      warnings.push_back(IgnoredParameterWarning(given->variable, parameter));
+
+  const std::string probe = ProbeYaml(warnings);
+  std::vector<std::string> clusters;
+  std::vector<std::string> targets;
+  for (const UsualServer& server : GroupByServer(given->sources)) {
+    clusters.push_back(ClusterYaml(server, given->password_file, probe));
+    const std::string target = ClusterNameOf(server.login) + "/" + server.member();
+    // The series of two servers would collide on one page.
+    if (targets.empty())
+      targets.push_back(target);
+    else
+      warnings.push_back(given->variable + ": the usual port serves only the first server; scrape " + server.member() +
+                         " through /discovery on the exporter's own port");
+  }
+  return UsualConfiguration{MapOf({ListOf("clusters", clusters)}), targets, warnings};
+}
+
+// The texts live as long as the program.
+std::vector<UsualSetting> CollectorSettings() {
+  static const auto* const kNames = [] {
+    auto* names = new std::map<std::string, std::string>();
+    for (std::string_view collector : kProbeCollectors)
+      names->emplace(CollectorVariable(collector), "collector." + std::string(collector));
+    return names;
+  }();
+  std::vector<UsualSetting> settings;
+  for (auto& [variable, flag] : *kNames)
+    settings.push_back({.use = UsualSetting::kObeyed, .variable = variable, .flag = flag, .is_switch = true});
+  return settings;
+}
+
+}  // namespace
+
+UsualExporter PostgresExporter() {
+  using enum UsualSetting::Use;
+  constexpr std::string_view kUseSqlExporter = "run such queries with sql_exporter";
+  constexpr std::string_view kOwnSession = "the exporter sets up its sessions itself";
+  std::vector<UsualSetting> settings = CollectorSettings();
+  settings.insert(
+      settings.end(),
+      {{kServer, "DATA_SOURCE_NAME", "", "postgresql://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=MODE, or key=value"},
+       {kServer, "DATA_SOURCE_URI", "",
+        "HOST:PORT/DATABASE, with DATA_SOURCE_USER and DATA_SOURCE_PASS or their _FILE"},
+       {kServer, "DATA_SOURCE_URI_FILE", "", "a file that holds DATA_SOURCE_URI"},
+       {kObeyed, "DATA_SOURCE_USER"},
+       {kObeyed, "DATA_SOURCE_USER_FILE"},
+       {kSecret, "DATA_SOURCE_PASS"},
+       {kObeyed, "DATA_SOURCE_PASS_FILE"},
+       {kListenAddress, "PG_EXPORTER_WEB_LISTEN_ADDRESS", "web.listen-address"},
+       {kMetricsPath, "PG_EXPORTER_WEB_TELEMETRY_PATH", "web.telemetry-path"},
+       {kObeyed, "PG_EXPORTER_AUTO_DISCOVER_DATABASES", "auto-discover-databases", "", true},
+       {kObeyed, "PG_EXPORTER_INCLUDE_DATABASES", "include-databases"},
+       {kObeyed, "PG_EXPORTER_EXCLUDE_DATABASES", "exclude-databases"},
+       {kObeyed, "PG_EXPORTER_CONSTANT_LABELS", "constantLabels"},
+       {kObeyed, "PG_EXPORTER_DISABLE_SETTINGS_METRICS", "disable-settings-metrics", "", true},
+       {kIgnored, "PG_EXPORTER_EXTEND_QUERY_PATH", "extend.query-path", kUseSqlExporter},
+       {kIgnored, "PG_EXPORTER_DISABLE_DEFAULT_METRICS", "disable-default-metrics", "use --no-collector.NAME", true},
+       {kIgnored, "PG_EXPORTER_METRIC_PREFIX", "metric-prefix", "rename the series with metric_relabel_configs"},
+       {kIgnored, "PG_EXPORTER_COLLECTION_TIMEOUT", "collection-timeout", "a scrape waits for at most 8 s"},
+       {kIgnored, "", "collector.replication_slot", "it is called collector.replication_slots", true},
+       {kIgnored, "", "collector.stat_statements.include_query", kUseSqlExporter, true},
+       {kIgnored, "", "collector.stat_statements.*", kUseSqlExporter},
+       {kIgnored, "", "collector.*", kUseSqlExporter, true},
+       {kIgnored, "", "web.systemd-socket", "use --web.listen-address", true},
+       {kIgnored, "", "dumpmaps", "", true},
+       {kIgnored, "PGOPTIONS", "", kOwnSession},
+       {kIgnored, "PGAPPNAME", "", kOwnSession},
+       {kIgnored, "PGCONNECT_TIMEOUT", "", "a scrape waits for at most 8 s"},
+       {kIgnored, "PG_EXPORTER_*"},
+       {kIgnored, "DATA_SOURCE_*"}});
+  return {.name = "postgres_exporter", .port = 9187, .settings = settings, .configuration = ReadUsualConfiguration};
+}
