@@ -144,6 +144,151 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: pihole:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="dns"}
+              )
+            ),
+            "pihole", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PiholesDown|PiholesOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pihole) (
+            ALERTS{alertname=~"PiholeDown|PiholeUpstreamDead",alertstate="firing"}
+            unless on (namespace, env, environment, team, pihole) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
+      # blocked name overrules the others. Only an exporter with access to the API knows that blocking was switched off.
+      - alert: PiholeBlockingOff
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pihole) (
+              (
+                timestamp(pihole_state_since_timestamp_seconds)
+                - (
+                  (
+                    pihole_state_since_timestamp_seconds
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or pihole_state_since_timestamp_seconds
+                )
+              )
+              and on (namespace, env, environment, team, pihole, job, instance) pihole_state{state="blocking_off"} == 1
+            )
+            > on (namespace, env, environment, team) group_left ()
+              max by (namespace, env, environment, team) (pihole_blocking_off_objective_seconds)
+          )
+          and (
+            max by (namespace, env, environment, team, pihole) (
+              pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
+            ) == 1
+          )
+          unless on (namespace, env, environment, team, pihole) label_replace(
+            max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
+            ) == 1,
+            "pihole", "$1", "scope", "(.+)"
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: "{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}"
+          description: >-
+            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingOff.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
+      # component has its own alert, so only that for `dns_settings` names further settings.
+      - alert: PiholeConfigDrift
+        expr: >-
+          max by (namespace, env, environment, team, pihole, settings, reference) (
+            label_replace(
+              timestamp(pihole_config_drift_since_timestamp_seconds)
+              - (
+                (
+                  pihole_config_drift_since_timestamp_seconds
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or pihole_config_drift_since_timestamp_seconds
+              ),
+              "settings", "$1", "component", "(.+)"
+            )
+          )
+          > on (namespace, env, environment, team) group_left ()
+            max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: dns
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
+            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
+            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
+            "who" }}{{ end }}{{ end }}
+          description: >-
+            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
+            before you run the sync, or list an intended difference under accept_differences.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # An unknown Pi-hole is a ticket if its failure would be one.
       - record: pihole:only_defective
         expr: >-
@@ -543,54 +688,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: pihole:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (pihole:failing_again and present_over_time(pihole:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="dns"}
-              )
-            ),
-            "pihole", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PiholesDown|PiholesOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, pihole) (
-            ALERTS{alertname=~"PiholeDown|PiholeUpstreamDead",alertstate="firing"}
-            unless on (namespace, env, environment, team, pihole) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # A state counts if every exporter that sees the Pi-hole reports it.
       - alert: PiholeUpstreamDead
         expr: >-
@@ -646,103 +743,6 @@ groups:
           description: The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDegraded.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The longest duration that an exporter reports, because a restart without state resets it. One exporter that sees a
-      # blocked name overrules the others. Only an exporter with access to the API knows that blocking was switched off.
-      - alert: PiholeBlockingOff
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pihole) (
-              (
-                timestamp(pihole_state_since_timestamp_seconds)
-                - (
-                  (
-                    pihole_state_since_timestamp_seconds
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or pihole_state_since_timestamp_seconds
-                )
-              )
-              and on (namespace, env, environment, team, pihole, job, instance) pihole_state{state="blocking_off"} == 1
-            )
-            > on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (pihole_blocking_off_objective_seconds)
-          )
-          and (
-            max by (namespace, env, environment, team, pihole) (
-              pihole_state{state="blocking_off"} and present_over_time(pihole_state[89s])
-            ) == 1
-          )
-          unless on (namespace, env, environment, team, pihole) label_replace(
-            max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
-            ) == 1,
-            "pihole", "$1", "scope", "(.+)"
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: "{{ $labels.pihole }}: blocking has been off for {{ $value | humanizeDuration }}"
-          description: >-
-            Blocking was switched off, with or without a timer, and has stayed off for longer than the objective allows.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeBlockingOff.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The metric's label `component` is copied to `settings`, because the alert has a label of the same name. Each
-      # component has its own alert, so only that for `dns_settings` names further settings.
-      - alert: PiholeConfigDrift
-        expr: >-
-          max by (namespace, env, environment, team, pihole, settings, reference) (
-            label_replace(
-              timestamp(pihole_config_drift_since_timestamp_seconds)
-              - (
-                (
-                  pihole_config_drift_since_timestamp_seconds
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
-                )
-                or pihole_config_drift_since_timestamp_seconds
-              ),
-              "settings", "$1", "component", "(.+)"
-            )
-          )
-          > on (namespace, env, environment, team) group_left ()
-            max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: dns
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.pihole }}: {{ $labels.settings }} have differed from those of {{ $labels.reference }} for {{ $value |
-            humanizeDuration }}{{ if eq $labels.settings "dns_settings" }}{{ with printf
-            "ha_cause_level_info{cause_alert='PiholeConfigDrift',scope=%q,who=~'.+[.].+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label
-            "who" }}{{ end }}{{ end }}
-          description: >-
-            Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
-            before you run the sync, or list an intended difference under accept_differences.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-

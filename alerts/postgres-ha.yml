@@ -836,6 +836,115 @@ groups:
             ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
           )
 
+      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
+      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
+      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
+      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
+      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
+      - alert: PostgresSplitBrainOver
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_split_brain_seconds_total{service="postgres",exported_service=""}
+                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
+              ) > 0
+            )
+            or (
+              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
+                  )
+                  or time() - process_start_time_seconds{job="postgres-ha"}
+                ) < 300
+              )
+            )
+            or (
+              ha_split_brain{service="postgres",exported_service=""} == 1
+              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
+            )
+          )
+          and on (namespace, env, environment, team, scope) label_replace(
+            (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
+              ) <= 1
+            )
+            unless (
+              max by (namespace, env, environment, team, pg_cluster) (
+                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
+              ) == 1
+            ),
+            "scope", "$1", "pg_cluster", "(.+)"
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
+            only one does now
+          description: >-
+            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
+            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: postgres:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="postgres"}
+              )
+            ),
+            "pg_cluster", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # An exporter that cannot reach a member overestimates its lag, so an exporter that reaches it takes precedence. A
       # member that no exporter reaches is missing, which is another alert.
       - record: postgres:replication_lag_seconds:fresh
@@ -1988,6 +2097,109 @@ groups:
             )
           )
 
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+          )
+
+      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
+      # postgres:event_window_seconds = 3600.
+      - alert: PostgresFailover
+        expr: >-
+          (
+            time()
+            - topk by (namespace, env, environment, team, service, scope) (
+              1,
+              max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
+            )
+          ) < 3600
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
+            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
+            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
+            }}{{ end }}{{ range printf
+            "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
+            to, kind) topk(1,
+            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
+            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
+            the new one.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: postgres:repeated_crashes = 3.
+      - alert: PostgresLeaderCrashing
+        expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: "{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour"
+          description: >-
+            Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
       - record: postgres:last_outage_low_seconds
@@ -2136,9 +2348,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
       # The proven loss of the last change of leader, or of a discarded history. The next change replaces it in the
       # exporter's series. Thresholds: postgres:event_window_seconds = 3600.
       - record: postgres:lost_bytes:low
@@ -2379,115 +2588,6 @@ groups:
   - name: postgres-ha-tickets
     interval: 30s
     rules:
-      # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
-      # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
-      # so their first sample is new, too. Older exporters have only process_start_time_seconds. Every member reports its
-      # role, and at most one accepts writes. A member that does not respond may still accept writes. Thresholds:
-      # postgres:split_brain_window_seconds = 300, postgres:freshness_seconds = 90.
-      - alert: PostgresSplitBrainOver
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_split_brain_seconds_total{service="postgres",exported_service=""}
-                - min_over_time(ha_split_brain_seconds_total{service="postgres",exported_service=""}[5m])
-              ) > 0
-            )
-            or (
-              ha_split_brain_seconds_total{service="postgres",exported_service=""} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
-                  )
-                  or time() - process_start_time_seconds{job="postgres-ha"}
-                ) < 300
-              )
-            )
-            or (
-              ha_split_brain{service="postgres",exported_service=""} == 1
-              and time() - timestamp(ha_split_brain{service="postgres",exported_service=""}) < 90
-            )
-          )
-          and on (namespace, env, environment, team, scope) label_replace(
-            (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_writable_members and present_over_time(postgres_ha_writable_members[89s])
-              ) <= 1
-            )
-            unless (
-              max by (namespace, env, environment, team, pg_cluster) (
-                postgres_ha_member_state{state!~"primary|read_only|standby|refused|starting"}
-              ) == 1
-            ),
-            "scope", "$1", "pg_cluster", "(.+)"
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }};
-            only one does now
-          description: >-
-            No member needs to be fenced any more. Writes that the other member accepted are lost unless they reached the
-            leader. PostgresDataLost reports how much. Find out why that member was not stopped in time.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrainOver.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: postgres:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"postgres.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (postgres:failing_again and present_over_time(postgres:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="postgres"}
-              )
-            ),
-            "pg_cluster", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked|PostgresOftenDown|PostgresReadRouteDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresReadRouteDown
         expr: >-
@@ -2743,106 +2843,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
-                (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
-                      (
-                        postgres_ha_last_incident_timestamp_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or postgres_ha_last_incident_timestamp_seconds
-                    )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
-            )
-          )
-
-      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
-      # postgres:event_window_seconds = 3600.
-      - alert: PostgresFailover
-        expr: >-
-          (
-            time()
-            - topk by (namespace, env, environment, team, service, scope) (
-              1,
-              max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h])
-            )
-          ) < 3600
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
-            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
-            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
-            to, kind) topk(1,
-            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
-            }}{{ end }}{{ range printf
-            "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
-            to, kind) topk(1,
-            ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
-            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
-            the new one.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: postgres:repeated_crashes = 3.
-      - alert: PostgresLeaderCrashing
-        expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: postgres
-          site: all
-          pg_cluster: "{{ $labels.scope }}"
-        annotations:
-          summary: "{{ $labels.scope }}: the leader crashed {{ $value }} times within an hour"
-          description: >-
-            Each crash ended all sessions and their open transactions. PostgreSQL's log names the process that died.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresLeaderCrashing.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -903,6 +903,51 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well. Two sites may each have a
+      # Sentinel at one address. Their masters and deployments tell them apart.
+      - alert: RedisSentinelTilt
+        expr: >-
+          max by (namespace, env, environment, team, deployment, sentinel) (
+            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
+              (
+                max by (namespace, env, environment, team, job, instance, sentinel) (
+                  redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
+                )
+                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
+                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
+                    last_over_time(redis_sentinel_view_quorum[10m])
+                  )
+                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
+                    topk by (namespace, env, environment, team, job, instance, master_name) (
+                      1,
+                      redis_sentinel_deployment_info
+                    )
+                )
+              )
+              or on (namespace, env, environment, team, job, instance, sentinel) (
+                redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
+              )
+            )
+          ) > 0
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
+          description: >-
+            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
+            be overloaded, may have been suspended, or may set its clock in steps.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisAofWriteFailing
         expr: >-
@@ -1216,6 +1261,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-normal-2
+    interval: 15s
+    rules:
       # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - record: redis:aof_off
         expr: >-
@@ -1303,9 +1351,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-2
-    interval: 15s
-    rules:
       # The best result of the exporters that see the master up, because the others may have a network problem. Outages of
       # the master and missing rights do not count. Thresholds: redis:canary_patience_seconds = 60.
       - alert: RedisCanaryFailing
@@ -1530,6 +1575,54 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Thresholds: redis:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="redis"}
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -1651,6 +1744,211 @@ groups:
             )
           )
 
+      - record: redis:change_timestamp_seconds:max1h
+        expr: max_over_time(redis:change_timestamp_seconds[1h])
+
+      # Each change once. If one exporter reports a failover and another a switchover, the failover counts. A change that an
+      # exporter did not observe is ignored if another one observed it. Thresholds: redis:counter_window_seconds = 300.
+      - record: redis:changes
+        expr: >-
+          (
+            redis:change_timestamp_seconds:max1h{kind="switchover"}
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+            unless ignoring (kind) (
+              abs(
+                (
+                  redis:change_timestamp_seconds:max1h{kind="switchover"}
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                )
+                - ignoring (kind) (
+                  redis:change_timestamp_seconds:max1h{kind="failover"}
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                )
+              ) < 300
+            )
+          )
+          or (
+            redis:change_timestamp_seconds:max1h{kind="unseen"}
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+            unless (
+              abs(
+                (
+                  redis:change_timestamp_seconds:max1h{kind="unseen"}
+                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                )
+                - on (namespace, env, environment, team, service, scope, to) group_left ()
+                  max by (namespace, env, environment, team, service, scope, to) (
+                    redis:change_timestamp_seconds:max1h{kind!="unseen"}
+                    and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+                  )
+              ) < 300
+            )
+          )
+          or (
+            redis:change_timestamp_seconds:max1h{kind="failover"}
+            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
+          )
+
+      # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
+      # increase(), which extrapolates. A node that is down has no counter. A node's own series do not name its master, so
+      # the rules add that label. Two sites may use one address.
+      - record: redis:restarts:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            (last_over_time(redis_sentinel_node_restarts_total[5m]) - min_over_time(redis_sentinel_node_restarts_total[1h]))
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+              )
+          )
+
+      - record: redis:failed_machine:redis_node_restarting
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope, failed_machine) (
+              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+            )
+            and on (namespace, env, environment, team, failed_machine) (
+              count by (namespace, env, environment, team, failed_machine) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+                )
+              ) > 1
+            )
+            and on (namespace, env, environment, team, scope) (
+              count by (namespace, env, environment, team, scope) (
+                group by (namespace, env, environment, team, scope, failed_machine) (
+                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+                )
+              ) == 1
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+
+      # Thresholds: redis:repeated_restarts = 3.
+      - alert: RedisNodeRestarting
+        expr: >-
+          ((redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])) >= 3)
+          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
+            topk by (namespace, env, environment, team, master_name) (
+              1,
+              (
+                redis:failed_machine:redis_node_restarting
+                and present_over_time(redis:failed_machine:redis_node_restarting[89s])
+              )
+              or on (namespace, env, environment, team, master_name)
+                group by (namespace, env, environment, team, master_name) (
+                  redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])
+                )
+            )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: {{ $labels.node }} restarted {{ $value }} times within an hour{{ range printf "group
+            by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: Each restart ended all its connections. Its log, or the kernel's, shows why it stops.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNodeRestarting.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - record: redis:failed_machine:redis_failover
+        expr: >-
+          group by (namespace, env, environment, team, scope, failed_machine) (
+            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+          )
+          and on (namespace, env, environment, team, failed_machine) (
+            count by (namespace, env, environment, team, failed_machine) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) > 1
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) == 1
+          )
+
+      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. RedisWritesLost
+      # reports its loss. Thresholds: redis:event_window_seconds = 3600.
+      - alert: RedisFailover
+        expr: >-
+          (
+            (
+              time()
+              - topk by (namespace, env, environment, team, service, scope) (
+                1,
+                redis:changes{kind!="switchover"} and present_over_time(redis:changes[89s])
+              )
+            ) < 3600
+          )
+          * on (namespace, env, environment, team, scope) group_left (failed_machine)
+            topk by (namespace, env, environment, team, scope) (
+              1,
+              (redis:failed_machine:redis_failover and present_over_time(redis:failed_machine:redis_failover[89s]))
+              or on (namespace, env, environment, team, scope)
+                group by (namespace, env, environment, team, scope) (redis:changes and present_over_time(redis:changes[89s]))
+            )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
+            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf "group by
+            (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            {{ if eq $labels.kind "unseen" }}No exporter observed the change, so its cause is unknown.{{ else }}A replica was
+            promoted.{{ range printf
+            "max(ha_last_failover_outage_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} Downtime: about {{ .Value | humanizeDuration }}.{{ end
+            }}{{ range printf
+            "max(ha_last_failover_lost_low_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} Lost writes: at least {{ .Value | humanizeDuration }}.{{
+            end }}{{ range printf
+            "max(ha_last_failover_lost_high_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            and on (job, instance, service, scope)
+            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
+            $labels.env $labels.environment $labels.team | query }} At most: {{ .Value | humanizeDuration }}.{{ end }} Check
+            that the former master follows the new one.{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailover.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
       - record: redis:last_outage_low_seconds
@@ -1831,9 +2129,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
       # redis:event_window_seconds = 3600.
       - record: redis:lost_seconds:low
@@ -2021,6 +2316,50 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
+      # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
+      - alert: RedisFailoverAborted
+        expr: >-
+          max by (namespace, env, environment, team, master_name, kind) (
+            increase(redis_sentinel_incidents_total{kind=~"failover_.+"}[5m]) > 0
+            or (
+              redis_sentinel_incidents_total{kind=~"failover_.+"} > 0
+              and on (namespace, env, environment, team, job, instance) (
+                (
+                  (
+                    sentinel_exporter_time_seconds
+                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+                  )
+                  or time() - process_start_time_seconds{job="redis-sentinel"}
+                ) < 300
+              )
+            )
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}: the Sentinels aborted a failover{{ if eq $labels.kind "failover_not_elected" }}
+            because they elected no leader{{ end }}{{ if eq $labels.kind "failover_no_good_replica" }} because no replica was
+            eligible{{ end }}{{ if eq $labels.kind "failover_replica_timeout" }} because the promotion timed out{{ end }}{{
+            range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            They began a failover and could not finish it: there were too few votes, no replica was eligible, or the replica
+            did not become a master in time. They try again after twice the failover-timeout.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverAborted.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -2261,99 +2600,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well. Two sites may each have a
-      # Sentinel at one address. Their masters and deployments tell them apart.
-      - alert: RedisSentinelTilt
-        expr: >-
-          max by (namespace, env, environment, team, deployment, sentinel) (
-            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
-              (
-                max by (namespace, env, environment, team, job, instance, sentinel) (
-                  redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-                )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                    last_over_time(redis_sentinel_view_quorum[10m])
-                  )
-                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                    topk by (namespace, env, environment, team, job, instance, master_name) (
-                      1,
-                      redis_sentinel_deployment_info
-                    )
-                )
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) (
-                redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-              )
-            )
-          ) > 0
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.sentinel }}: this Sentinel went into TILT{{ with $labels.deployment }} (deployment {{ . }}){{ end }}
-          description: >-
-            Its process was paused for two seconds, or its clock jumped. For 30 s it takes no part in failovers. Its host may
-            be overloaded, may have been suspended, or may set its clock in steps.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelTilt.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: redis:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="redis"}
-              )
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       - alert: RedisReloadFailed
         expr: >-
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
@@ -2428,252 +2674,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - record: redis:change_timestamp_seconds:max1h
-        expr: max_over_time(redis:change_timestamp_seconds[1h])
-
-      # Each change once. If one exporter reports a failover and another a switchover, the failover counts. A change that an
-      # exporter did not observe is ignored if another one observed it. Thresholds: redis:counter_window_seconds = 300.
-      - record: redis:changes
-        expr: >-
-          (
-            redis:change_timestamp_seconds:max1h{kind="switchover"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-            unless ignoring (kind) (
-              abs(
-                (
-                  redis:change_timestamp_seconds:max1h{kind="switchover"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-                - ignoring (kind) (
-                  redis:change_timestamp_seconds:max1h{kind="failover"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-              ) < 300
-            )
-          )
-          or (
-            redis:change_timestamp_seconds:max1h{kind="unseen"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-            unless (
-              abs(
-                (
-                  redis:change_timestamp_seconds:max1h{kind="unseen"}
-                  and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                )
-                - on (namespace, env, environment, team, service, scope, to) group_left ()
-                  max by (namespace, env, environment, team, service, scope, to) (
-                    redis:change_timestamp_seconds:max1h{kind!="unseen"}
-                    and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-                  )
-              ) < 300
-            )
-          )
-          or (
-            redis:change_timestamp_seconds:max1h{kind="failover"}
-            and present_over_time(redis:change_timestamp_seconds:max1h[89s])
-          )
-
-      # A restart drops every connection, even if it is too quick for a failover. The rule subtracts instead of using
-      # increase(), which extrapolates. A node that is down has no counter. A node's own series do not name its master, so
-      # the rules add that label. Two sites may use one address.
-      - record: redis:restarts:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, master_name, node) (
-            (last_over_time(redis_sentinel_node_restarts_total[5m]) - min_over_time(redis_sentinel_node_restarts_total[1h]))
-            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
-          )
-
-      - record: redis:failed_machine:redis_node_restarting
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
-      # Thresholds: redis:repeated_restarts = 3.
-      - alert: RedisNodeRestarting
-        expr: >-
-          ((redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])) >= 3)
-          * on (namespace, env, environment, team, master_name) group_left (failed_machine)
-            topk by (namespace, env, environment, team, master_name) (
-              1,
-              (
-                redis:failed_machine:redis_node_restarting
-                and present_over_time(redis:failed_machine:redis_node_restarting[89s])
-              )
-              or on (namespace, env, environment, team, master_name)
-                group by (namespace, env, environment, team, master_name) (
-                  redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])
-                )
-            )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: {{ $labels.node }} restarted {{ $value }} times within an hour{{ range printf "group
-            by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: Each restart ended all its connections. Its log, or the kernel's, shows why it stops.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNodeRestarting.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - record: redis:failed_machine:redis_failover
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
-
-      # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. RedisWritesLost
-      # reports its loss. Thresholds: redis:event_window_seconds = 3600.
-      - alert: RedisFailover
-        expr: >-
-          (
-            (
-              time()
-              - topk by (namespace, env, environment, team, service, scope) (
-                1,
-                redis:changes{kind!="switchover"} and present_over_time(redis:changes[89s])
-              )
-            ) < 3600
-          )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_failover and present_over_time(redis:failed_machine:redis_failover[89s]))
-              or on (namespace, env, environment, team, scope)
-                group by (namespace, env, environment, team, scope) (redis:changes and present_over_time(redis:changes[89s]))
-            )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-          master_name: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
-            "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf "group by
-            (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            {{ if eq $labels.kind "unseen" }}No exporter observed the change, so its cause is unknown.{{ else }}A replica was
-            promoted.{{ range printf
-            "max(ha_last_failover_outage_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            and on (job, instance, service, scope)
-            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
-            $labels.env $labels.environment $labels.team | query }} Downtime: about {{ .Value | humanizeDuration }}.{{ end
-            }}{{ range printf
-            "max(ha_last_failover_lost_low_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            and on (job, instance, service, scope)
-            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
-            $labels.env $labels.environment $labels.team | query }} Lost writes: at least {{ .Value | humanizeDuration }}.{{
-            end }}{{ range printf
-            "max(ha_last_failover_lost_high_seconds{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            and on (job, instance, service, scope)
-            ha_last_failover_info{kind='failover',to=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.to $labels.namespace
-            $labels.env $labels.environment $labels.team | query }} At most: {{ .Value | humanizeDuration }}.{{ end }} Check
-            that the former master follows the new one.{{ end }}
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailover.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
-      # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300.
-      - alert: RedisFailoverAborted
-        expr: >-
-          max by (namespace, env, environment, team, master_name, kind) (
-            increase(redis_sentinel_incidents_total{kind=~"failover_.+"}[5m]) > 0
-            or (
-              redis_sentinel_incidents_total{kind=~"failover_.+"} > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                  )
-                  or time() - process_start_time_seconds{job="redis-sentinel"}
-                ) < 300
-              )
-            )
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.master_name }}: the Sentinels aborted a failover{{ if eq $labels.kind "failover_not_elected" }}
-            because they elected no leader{{ end }}{{ if eq $labels.kind "failover_no_good_replica" }} because no replica was
-            eligible{{ end }}{{ if eq $labels.kind "failover_replica_timeout" }} because the promotion timed out{{ end }}{{
-            range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
-            (deployment {{ .Labels.deployment }}){{ end }}
-          description: >-
-            They began a failover and could not finish it: there were too few votes, no replica was eligible, or the replica
-            did not become a master in time. They try again after twice the failover-timeout.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverAborted.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -1461,6 +1461,102 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
+      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (
+                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
+                  and (
+                    (
+                      min by (namespace, env, environment, team, service, scope) (
+                        (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and present_over_time(ha_downtime_ratio[89s])
+                          unless on (namespace, env, environment, team, job, instance, scope) (
+                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                            or label_replace(
+                              site_observer_info
+                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                                ha_active{service="site",scope="all",exported_service=""} == 1,
+                                "target_site", "$1", "holder", "(.+)"
+                              ),
+                              "scope", "all", "", ""
+                            )
+                          )
+                        )
+                        or on (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          and present_over_time(ha_downtime_ratio[89s])
+                        )
+                      ) > 0.05
+                    )
+                    and (
+                      (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_downtime_ratio{service=~"site.*",exported_service=""}
+                        ) > 0
+                      )
+                      unless (
+                        max by (namespace, env, environment, team, service, scope) (
+                          ha_recent_outages{service=~"site.*",exported_service=""}
+                        ) <= 0
+                      )
+                    )
+                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
+                  )
+                )
+                or ALERTS{alertname="ServiceFailsOften",component="site"}
+              )
+            ),
+            "target_site", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, scope) (
+            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
+            humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # Checks that should page and cannot. One that only waits for its first turn has no cause. An exporter inside a site
       # cannot see whether users reach it. It counts only while no exporter outside has a result.
       - record: site:paging_check_unknown
@@ -1673,82 +1769,73 @@ groups:
             timestamp(site_failovers_unexpected_total) and irate(site_failovers_unexpected_total[3m]) > 0
           )
 
-  - name: site-probe-tickets
-    interval: 30s
-    rules:
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
-      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - alert: ServiceFailsOften
+      # The rule subtracts instead of using increase(), which extrapolates. Thresholds: site:event_window_seconds = 3600.
+      - alert: SiteFailoverUnexpected
         expr: >-
-          label_replace(
+          (
+            max by (namespace, env, environment, team, target_site) (
+              site_failovers_unexpected_total - min_over_time(site_failovers_unexpected_total[1h])
+            ) > 0
+          )
+          unless time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= 3600
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: "{{ $labels.target_site }}: became the active site without a visible reason"
+          description: >-
+            Within the last hour the public name moved to this site, although the previous site passed the DNS provider's
+            check. The record was changed manually, or the provider gets other results than the exporter.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverUnexpected.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: site:event_window_seconds = 3600.
+      - record: site:last_outage_low_seconds
+        expr: >-
+          min by (namespace, env, environment, team, scope) (
+            ha_last_outage_low_seconds{service="site",scope="all",exported_service=""}
+            and (
+              (
+                time()
+                - (
+                  (
+                    ha_last_outage_end_timestamp_seconds{exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                )
+              ) < 3600
+            )
+          )
+
+      - alert: SiteRtoMissed
+        expr: >-
+          (
             max by (namespace, env, environment, team, scope) (
               min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+                ha_open_outage_seconds{service="site",scope="all",exported_service=""}
+                and present_over_time(ha_open_outage_seconds[89s])
               )
-              and on (namespace, env, environment, team, scope) (
-                (
-                  (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                  and (
-                    (
-                      min by (namespace, env, environment, team, service, scope) (
-                        (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                          unless on (namespace, env, environment, team, job, instance, scope) (
-                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                            or label_replace(
-                              site_observer_info
-                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                ha_active{service="site",scope="all",exported_service=""} == 1,
-                                "target_site", "$1", "holder", "(.+)"
-                              ),
-                              "scope", "all", "", ""
-                            )
-                          )
-                        )
-                        or on (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                        )
-                      ) > 0.05
-                    )
-                    and (
-                      (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                        ) > 0
-                      )
-                      unless (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_recent_outages{service=~"site.*",exported_service=""}
-                        ) <= 0
-                      )
-                    )
-                    unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
-                  )
-                )
-                or ALERTS{alertname="ServiceFailsOften",component="site"}
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="site",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
               )
-            ),
-            "target_site", "$1", "scope", "(.+)"
+            )
+            or (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, scope) (
-            ALERTS{alertname=~"SiteResolverDown|SiteClientsNotServed",alertstate="firing"}
-            unless on (namespace, env, environment, team, scope) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteStandbyNotReady",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
+          > on (namespace, env, environment, team) group_left ()
+            max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
         keep_firing_for: 2m
         labels:
           severity: warning
@@ -1757,21 +1844,22 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
-            humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            {{ $labels.scope }} sites: some users were without the service for at least {{ $value | humanizeDuration }},
+            longer than the objective
           description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
+            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective.
+            ha_last_outage_seconds of service site_path shows how long the clients of each resolver were affected. If it is
+            ongoing, follow SiteDown. This alert is for reporting.
           runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRtoMissed.md{{ end }}
           dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: site-probe-tickets
+    interval: 30s
+    rules:
       # The provider checks another URL than the one that users need. That matters only if another site could serve them. An
       # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteProviderCheckMisleads
@@ -2435,94 +2523,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterSamplesDropped.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The rule subtracts instead of using increase(), which extrapolates. Thresholds: site:event_window_seconds = 3600.
-      - alert: SiteFailoverUnexpected
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site) (
-              site_failovers_unexpected_total - min_over_time(site_failovers_unexpected_total[1h])
-            ) > 0
-          )
-          unless time() - max_over_time(site:unexpected_failover_timestamp_seconds[1h]) >= 3600
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: "{{ $labels.target_site }}: became the active site without a visible reason"
-          description: >-
-            Within the last hour the public name moved to this site, although the previous site passed the DNS provider's
-            check. The record was changed manually, or the provider gets other results than the exporter.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverUnexpected.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: site:event_window_seconds = 3600.
-      - record: site:last_outage_low_seconds
-        expr: >-
-          min by (namespace, env, environment, team, scope) (
-            ha_last_outage_low_seconds{service="site",scope="all",exported_service=""}
-            and (
-              (
-                time()
-                - (
-                  (
-                    ha_last_outage_end_timestamp_seconds{exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_outage_end_timestamp_seconds{exported_service=""}
-                )
-              ) < 3600
-            )
-          )
-
-      - alert: SiteRtoMissed
-        expr: >-
-          (
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_open_outage_seconds{service="site",scope="all",exported_service=""}
-                and present_over_time(ha_open_outage_seconds[89s])
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="site",scope="all",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
-            )
-            or (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
-          )
-          > on (namespace, env, environment, team) group_left ()
-            max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }} sites: some users were without the service for at least {{ $value | humanizeDuration }},
-            longer than the objective
-          description: >-
-            An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective.
-            ha_last_outage_seconds of service site_path shows how long the clients of each resolver were affected. If it is
-            ongoing, follow SiteDown. This alert is for reporting.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 

@@ -7,17 +7,15 @@ evaluation costs Prometheus the same whether or not anything has changed.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from typing import NamedTuple
 
-from promql import Call, Node, Selector, Shifted, children, names_in
+from promql import Node, Selector, Shifted, children, names_in
 from rule import FOR_ALERTMANAGER, P0, P1, Compiled
 
 MOST_RULES = 20  # In one group. This is Mimir's default limit.
-NORMAL_INTERVAL = "15s"  # Of P1 alerts, and of the recording rules that must see every scrape.
-TICKET_INTERVAL = "30s"  # Of tickets that wait less than five minutes. A minute would stretch a wait of 90 s to three minutes.
-SLOW_INTERVAL = "1m"  # Of the other tickets.
-PATIENT_SECONDS = 300
+NORMAL_INTERVAL = "15s"  # Of P1 alerts, and of tickets on events, which a single scrape may show.
+TICKET_INTERVAL = "30s"  # Of tickets that wait a minute or more. A longer interval would stretch a wait of 90 s to three minutes.
+SLOW_INTERVAL = "1m"  # Of tickets that wait five minutes or more.
 
 
 class Part(NamedTuple):
@@ -48,13 +46,6 @@ def _read_now(node: Node) -> set[str]:
     return {node.name} if isinstance(node, Selector) else set().union(*map(_read_now, children(node)))
 
 
-def _read_earlier(node: Node) -> set[str]:
-    """The series whose earlier values the expression reads."""
-    if isinstance(node, Call) and node.function == "present_over_time":
-        return set()
-    return names_in(node) if isinstance(node, Shifted) else set().union(*map(_read_earlier, children(node)))
-
-
 def _behind(alert: Compiled, records: dict[str, Compiled]) -> list[Compiled]:
     """The alert, and all recording rules on which it depends."""
     found = {alert.name: alert}
@@ -63,16 +54,12 @@ def _behind(alert: Compiled, records: dict[str, Compiled]) -> list[Compiled]:
     return list(found.values())
 
 
-def _needs(alert: Compiled, records: dict[str, Compiled], shortest: str) -> Iterator[tuple[str, str]]:
-    """Yields the name of each rule that the alert needs, with the longest interval that will do."""
+def _longest_interval(alert: Compiled, shortest: str) -> str:
     if not _is_ticket(alert):
-        interval = NORMAL_INTERVAL if alert.labels["priority"] == P1 else shortest
-    else:
-        interval = SLOW_INTERVAL if _waits(alert) >= PATIENT_SECONDS else TICKET_INTERVAL
-    for rule in _behind(alert, records):
-        yield rule.name, interval
-        if not _waits(alert):  # It reports an event, which the exporter may replace after one scrape.
-            yield from ((name, NORMAL_INTERVAL) for name in _read_earlier(rule.expr) & records.keys())
+        return NORMAL_INTERVAL if alert.labels["priority"] == P1 else shortest
+    if _waits(alert) >= seconds("5m"):
+        return SLOW_INTERVAL
+    return TICKET_INTERVAL if _waits(alert) >= seconds("1m") else NORMAL_INTERVAL
 
 
 def _connected(rules: list[Compiled], links: set[tuple[str, str]]) -> list[list[Compiled]]:
@@ -93,8 +80,9 @@ def parts_of(rules: list[Compiled], shortest: str) -> list[Part]:
     records = {rule.name: rule for rule in rules if rule.kind == "record"}
     alerts = [rule for rule in rules if rule.kind == "alert"]
     needed: dict[str, str] = {}
-    for name, interval in (one for alert in alerts for one in _needs(alert, records, shortest)):
-        needed[name] = min(needed.get(name, interval), interval, key=seconds)
+    for alert in alerts:
+        interval = _longest_interval(alert, shortest)
+        needed |= {rule.name: min(needed.get(rule.name, interval), interval, key=seconds) for rule in _behind(alert, records)}
     intervals = {rule.name: max(needed.get(rule.name, NORMAL_INTERVAL), shortest, key=seconds) for rule in rules}
     for_pages = {rule.name for alert in alerts if not _is_ticket(alert) for rule in _behind(alert, records)}
 

@@ -37,8 +37,9 @@ class Expected:
     def windows(self, rule):
         """Within which it has to be told, and told to be over."""
         after, keep = rule["duration"], rule["keepFiringFor"]
-        return ((self.begin[0] + after, self.begin[1] + after + SEEN_S + SLACK_S),
-                (self.end[0] + keep, self.end[1] + keep + SEEN_S + SLACK_S))
+        seen = max(SEEN_S, monitoring.INTERVAL_S + rule["interval"])
+        return ((self.begin[0] + after, self.begin[1] + after + seen + SLACK_S),
+                (self.end[0] + keep, self.end[1] + keep + seen + SLACK_S))
 
 
 def at(moment, *least_and_most):

@@ -39,8 +39,8 @@ class Monitoring:
         self.receiver.shutdown()
 
     def rules(self):
-        """By name."""
-        return {rule["name"]: rule for rule in self.prometheus.rules()}
+        """By name, each with the interval of its group."""
+        return {rule["name"]: rule | {"interval": group["interval"]} for group in self.get("rules")["groups"] for rule in group["rules"]}
 
     def alerts(self):
         """Names of those that are pending or firing."""

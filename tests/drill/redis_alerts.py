@@ -87,7 +87,7 @@ def impossible(lab, exporter, watched):
     alerting.calm(watched)
     over = up[0] + EVENT_WINDOW_S, up[1] + EVENT_WINDOW_S
     return alerting.table(watched, "impossible", fault, [
-        alerting.Expected("RedisRtoMissed", "redis", alerting.at(fault, RTO_S, RTO_S + 1), over),
+        alerting.Expected("RedisRtoMissed", "redis", alerting.at(fault, RTO_S, RTO_S + 1), over, in_order=False),
         alerting.Expected("RedisNoMaster", "redis", alerting.at(
             fault, RTO_S + alerting.MARGIN_S, RTO_S + alerting.MARGIN_S + 1), up)])
 
