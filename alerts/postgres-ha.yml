@@ -1223,6 +1223,7 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      # The only member has streamed to a standby that is not configured.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
@@ -1240,13 +1241,22 @@ groups:
                 or (
                   max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                   and on (namespace, env, environment, team, pg_cluster) (
-                    max by (namespace, env, environment, team, pg_cluster) (
-                      postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                      unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                        postgres_ha_patroni_role{role="standby_leader"} == 1
+                    (
+                      max by (namespace, env, environment, team, pg_cluster) (
+                        postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                        unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                          postgres_ha_patroni_role{role="standby_leader"} == 1
+                        )
                       )
+                      unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                     )
-                    unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
+                    or label_replace(
+                      label_replace(
+                        ha_cause_level_info{service="postgres",cause="standby_gone",exported_service=""},
+                        "pg_cluster", "$1", "scope", "(.+)"
+                      ),
+                      "member", "$1", "who", "(.+)"
+                    )
                   )
                 )
               )
@@ -2653,6 +2663,7 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      # The only member has streamed to a standby that is not configured.
       - alert: PostgresStandbyMissing
         expr: >-
           (
@@ -2691,14 +2702,23 @@ groups:
                     or (
                       max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                       and on (namespace, env, environment, team, pg_cluster) (
-                        max by (namespace, env, environment, team, pg_cluster) (
-                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                            postgres_ha_patroni_role{role="standby_leader"} == 1
+                        (
+                          max by (namespace, env, environment, team, pg_cluster) (
+                            postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                            unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                              postgres_ha_patroni_role{role="standby_leader"} == 1
+                            )
+                          )
+                          unless on (namespace, env, environment, team, pg_cluster) (
+                            postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
                           )
                         )
-                        unless on (namespace, env, environment, team, pg_cluster) (
-                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                        or label_replace(
+                          label_replace(
+                            ha_cause_level_info{service="postgres",cause="standby_gone",exported_service=""},
+                            "pg_cluster", "$1", "scope", "(.+)"
+                          ),
+                          "member", "$1", "who", "(.+)"
                         )
                       )
                     )

@@ -508,6 +508,8 @@ RULES: list[Rule] = [
               unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1
             )
             unless on (pg_cluster) postgres:sites_without_standby"""),
+    define("postgres:lost_unlisted_standby", members_with('cause="standby_gone"'),
+           why="The only member has streamed to a standby that is not configured."),
     define(
         "postgres:failover_candidates:fresh",
         why="""
@@ -519,7 +521,8 @@ RULES: list[Rule] = [
             and on (pg_cluster, target_site) (
               max by (pg_cluster, target_site) (postgres_ha_expected_members) > 1
               or
-              max by (pg_cluster, target_site) (postgres_ha_expected_members) and on (pg_cluster) postgres:own_replicas
+              max by (pg_cluster, target_site) (postgres_ha_expected_members)
+              and on (pg_cluster) (postgres:own_replicas or postgres:lost_unlisted_standby)
             )"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,

@@ -87,7 +87,7 @@ std::string DayHtml(const Report& report, const Now& now) {
   if (!strips.empty())
     out += ItemsHtml(std::move(strips), "more strips " + report.name, "<ul class=day>\n",
                      "<li><p><small>24 h ago</small><small>12 h</small><small>now</small></p></li></ul>\n");
-  if (report.events.empty()) return out + "<p>No outage or failover so far.</p></section>\n";
+  if (report.events.empty()) return out + "<p>No outage or other event so far.</p></section>\n";
   return out + EventsHtml(report, now) + "</section>\n";
 }
 

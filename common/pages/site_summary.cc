@@ -197,8 +197,8 @@ ReportCard LostSiteCard(const SiteFailure& failure, const Consequences& conseque
   AddRows("DNS", consequences.on_dns, card);
   if (consequences.postgres_spans_sites)
     card.rows.emplace_back("Before it returns",
-                           "Check whether another site has replaced its PostgreSQL leader. If so, its Patroni must "
-                           "stay stopped until that site has been made a standby.");
+                           "Check whether another site has replaced its PostgreSQL leader. If so, the old one and "
+                           "any failover manager there must stay stopped until that site has been made a standby.");
   return card;
 }
 
@@ -217,8 +217,8 @@ ReportCard TakeoverCard(const SiteFailure& failure, const Consequences& conseque
   // Silence from here does not prove that the former leader is off.
   if (!failure.up.IsNo() && failure.extent != FailureExtent::kPart)
     card.rows.emplace_back("Do now", "Confirm that " + former + " is off, " + kByAnotherPath + ".");
-  card.rows.emplace_back("Keep stopped", "Patroni on site " + site +
-                                             ", and so the whole project that would start it, until that site has "
+  card.rows.emplace_back("Keep stopped", "PostgreSQL and any failover manager on site " + site +
+                                             ", and so the whole project that would start them, until that site has "
                                              "been made a standby as the runbook describes.");
   AddRows("DNS", consequences.on_dns, card);
   return card;

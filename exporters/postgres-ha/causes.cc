@@ -114,10 +114,9 @@ const Cause kHoldsLock{"successor_unknown",
 const Cause kMayRecover{"successor_unknown",   "a member may still become the leader without an operator",
                         "Follow the runbook.", "",
                         FaultLevel::kOutage,   "PostgresNoLeader"};
-const Cause kAloneAfterwards{
-    "alone_afterwards",
-    "once it is promoted, commits will wait for a synchronous standby, and none is left (synchronous_mode_strict)",
-    "Start another member.", "PostgresNoLeader", FaultLevel::kOutage};
+const Cause kAloneAfterwards{"alone_afterwards",
+                             "once it is promoted, commits will wait for a synchronous standby, and none is left",
+                             "Start another member.", "PostgresNoLeader", FaultLevel::kOutage};
 const Cause kNotTakenOver{"not_taken_over",
                           "Patroni should have promoted it by now, and the reason for the delay is "
                           "unknown",
@@ -153,8 +152,8 @@ const Cause kSiteSilent{"site_silent",
 const Cause kFormerLeadersSite{
     "former_leader_site",
     "another site has the leader, and this one is not known to have been made a standby",
-    "Keep the former leader's Patroni and PostgreSQL stopped, also after a reboot, until its site has been made a "
-    "standby (procedures/site-lost.md). Otherwise there will be two leaders.",
+    "Keep the former leader's PostgreSQL and any failover manager there stopped, also after a reboot, until its site "
+    "has been made a standby (procedures/site-lost.md). Otherwise there will be two leaders.",
     "PostgresStandbyMissing",
     FaultLevel::kDanger,
     "PostgresSiteWithoutStandby"};
@@ -180,14 +179,36 @@ const Cause kManagerOverdue{"not_taken_over",
                             FaultLevel::kOutage,
                             "PostgresNoLeader"};
 
+const Cause kCanReplaceLeader{"nobody_takes_over",
+                              "no failover manager is configured, so only an operator can make it the leader",
+                              "Follow the runbook, which says when to repair the leader and when to replace it.",
+                              "",
+                              FaultLevel::kOutage,
+                              "PostgresNoLeader"};
+const Cause kNoStandbyLeft{"nobody_takes_over",   "no standby is ready to replace the leader",
+                           "Follow the runbook.", "",
+                           FaultLevel::kOutage,   "PostgresNoLeader"};
+const Cause kOnlyServer{"nobody_takes_over",
+                        "no other server is configured",
+                        "Check on its machine whether PostgreSQL runs, and read its log.",
+                        "",
+                        FaultLevel::kOutage,
+                        "PostgresNoLeader"};
+const Cause kRunsAsStandby{"no_leader",
+                           "runs as a standby, so it accepts no writes",
+                           "Read in its log why it is in recovery. If it follows a new leader on purpose, add that "
+                           "server to members.",
+                           "",
+                           FaultLevel::kOutage,
+                           "PostgresNoLeader"};
+
 const Cause kForeign{"foreign", "belongs to another cluster and is ignored",
                      "Change neither server until you know which has the application's data: this one may be the last "
                      "copy. If it is a witness or a logical subscriber, remove it from members.",
                      "PostgresStandbyMissing", FaultLevel::kDefect};
 const Cause kAmbiguousIdentity{
-    "ambiguous_identity",
-    "accepts writes, but neither Patroni nor a standby identifies it as the leader of this cluster",
-    "Remove the servers of other clusters from members, or restore access to Patroni or to a standby.",
+    "ambiguous_identity", "accepts writes, but no other member identifies it as the leader of this cluster",
+    "Remove the servers of other clusters from members, or restore access to a standby or the failover manager.",
     "PostgresNobodyLooking", FaultLevel::kDanger};
 
 constexpr char kDataLost[] = "PostgresDataLost";
@@ -238,8 +259,8 @@ const Cause kSharedAddresses{"site_not_monitored", "its Patroni announces the sa
                              "sites can reach, or list this site's servers in members under their names in Patroni.",
                              kNotMonitored, FaultLevel::kDanger};
 const Cause kSiteWithoutMember{"site_not_monitored", "has no member of its own",
-                               "Give each server an address that no other site uses. If one Patroni cluster spans the "
-                               "sites, set the tag site of its members.",
+                               "Give each server an address that no other site uses, and list it in the entry of its "
+                               "site.",
                                kNotMonitored, FaultLevel::kDanger};
 const Cause kSiteUndiscovered{"site_not_monitored", "its Patroni has not responded, so its members are unknown",
                               "Check that site, the link to it, and the key patroni.", kNotMonitored,
@@ -265,6 +286,11 @@ const Cause kLowerLimits{"lower_limits",
                          "", kCandidate, FaultLevel::kDanger};
 const Cause kNotSynchronous{"not_synchronous", "it is not a synchronous standby", "", kCandidate, FaultLevel::kDanger};
 const Cause kTooFarBehind{"too_far_behind", "it is too far behind", "", kCandidate, FaultLevel::kDanger};
+const Cause kNotConnected{"not_connected", "it is not connected to its upstream server",
+                          "Read its log. Possible causes are the network, the replication password, pg_hba.conf, a "
+                          "missing slot, or WAL that was removed.",
+                          kCandidate, FaultLevel::kDanger};
+const Cause kNoManager{"no_manager", "no failover manager is configured", "", kCandidate, FaultLevel::kNote};
 
 bool ConcernsCandidate(const Cause& why) { return why.runbook == kCandidate; }
 
@@ -336,8 +362,8 @@ const Cause kProxyDisabledLeader{"proxy_disabled", "it is disabled in HAProxy's 
                                  "Find out who disabled that server in HAProxy, then enable it.",
                                  "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kProxyCheckFails{"proxy_check", "HAProxy's health check of it fails, although it accepts writes",
-                             "Check that its Patroni responds to HAProxy's check.", "PostgresWriteRouteDown",
-                             FaultLevel::kOutage};
+                             "Check that the service which HAProxy's check queries there runs and responds.",
+                             "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kProxyFull{"proxy_full", "HAProxy has reached its maxconn for it", "Raise maxconn, or end idle sessions.",
                        "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kBehindProxyFails{"behind_proxy",
@@ -379,9 +405,7 @@ const Cause kPortDrops{"behind_proxy", "closes each connection: its proxy has no
                        FaultLevel::kOutage};
 
 const Cause kNotStreaming{"data_old", "it lags because it is not connected to its upstream server",
-                          "Read its log. Possible causes are the network, the replication password, pg_hba.conf, a "
-                          "missing slot, or WAL that was removed.",
-                          "PostgresReplicationLag", FaultLevel::kDanger};
+                          kNotConnected.do_now, "PostgresReplicationLag", FaultLevel::kDanger};
 const Cause kReceivesLate{"data_old", "it lags because WAL does not reach it, or too slowly",
                           "Check the network between the servers, and the rate of writes.", "PostgresReplicationLag",
                           FaultLevel::kDanger};
@@ -455,6 +479,10 @@ const Cause kEtcdUnreachable{"etcd_unreachable",
                              kTicket};
 const Cause kDetailsHidden{"details_hidden", "hides its sessions and its replication from the exporter",
                            "Grant pg_monitor to the exporter's role.", "PostgresDetailsHidden", FaultLevel::kDefect};
+const Cause kDetailsNotShown{"details_hidden",
+                             "without pg_monitor, its connections, locks, open transactions and replication details "
+                             "are not monitored",
+                             "", "PostgresDetailsHidden", FaultLevel::kNote};
 const Cause kTargetSilent{"target_silent", "does not respond to the exporter", "", "PostgresTargetSilent",
                           FaultLevel::kDefect};
 const Cause kPoolerUnreadable{"pooler_unreadable", "the exporter cannot read this PgBouncer's pools",
@@ -514,15 +542,24 @@ const Cause kWraparoundNear{"wraparound_near", "is running out of transaction or
 const Cause kClockWrong{"clock_offset", "its clock differs from the exporter's by more than the objective allows", "",
                         "PostgresClockOffset", FaultLevel::kDefect};
 
-const Cause kNoCandidate{"no_candidate", "no standby could be promoted automatically", "", kCandidate,
-                         FaultLevel::kDanger};
+const Cause kNoCandidate{"no_candidate", "no standby is ready to be promoted", "", kCandidate, FaultLevel::kDanger};
+const Cause kStandbyGone{"standby_gone", "no longer streams to a standby",
+                         "Check that standby, and read its log. If it was removed on purpose, this ends after "
+                         "forget_after, or with expected_members: 1.",
+                         kCandidate, FaultLevel::kDanger};
+const Cause kWithoutUpstream{"few_members",
+                             kNotConnected.is,
+                             "Check that the server which it follows is up, and read the standby's log.",
+                             "PostgresStandbyMissing",
+                             FaultLevel::kDefect,
+                             kTicket};
 const Cause kSiteWithoutStandby{"site_without_standby", "none of its members follows the leader", "",
                                 "PostgresSiteWithoutStandby", FaultLevel::kDanger};
 const Cause kRpoAtRisk{"rpo_at_risk", "its best standby lacks more writes than the recovery point objective allows", "",
                        "PostgresRpoAtRisk", FaultLevel::kDanger};
 const Cause kHistoryDiverged{"diverged", "has WAL that the leader never had",
-                             "Pause Patroni, and save its writes before it is rewound.", "PostgresMemberDiverged",
-                             FaultLevel::kDanger};
+                             "Pause any failover manager, and save its writes before it is rewound.",
+                             "PostgresMemberDiverged", FaultLevel::kDanger};
 const Cause kStandbyHangs{"new_sessions", "new sessions hang, while open sessions work", "", "PostgresHungPostmaster",
                           FaultLevel::kDanger};
 const Cause kStandbyRefuses{"new_sessions", "refuses new sessions, while open sessions work", "",
@@ -535,10 +572,12 @@ const Cause kFewMembersOfStandbyCluster{"few_members",       kFewMembers.is, "",
 const Cause kCommitsWouldWait{
     "alone_afterwards",
     "after a failover to it, commits would wait for a synchronous standby, and too few would remain",
-    "Add a standby, or require fewer synchronous standbys (synchronous_mode_strict, synchronous_standby_names).",
+    "Add a standby, or require fewer synchronous standbys, as the runbook describes.",
     "PostgresWeakened",
     FaultLevel::kDefect,
     kTicket};
+const Cause kCommitsWouldWaitInPair{"alone_afterwards", kCommitsWouldWait.is, "", "PostgresNoLeader",
+                                    FaultLevel::kNote};
 const Cause kProxyMismatch{"proxy_mismatch", "HAProxy's view of it contradicts its role", "", "PostgresHaproxyMismatch",
                            FaultLevel::kDefect};
 
@@ -558,6 +597,17 @@ const Cause kClientsOftenFail{"clients_often_fail", "clients wait or fail again 
                               "PostgresOftenDown", FaultLevel::kOutage};
 const Cause kClientsSometimesFail{"clients_sometimes_fail", "clients wait or fail now and then", kCompareOutages,
                                   "ServiceFailsOften", FaultLevel::kDefect};
+
+const Cause kBeingCloned{"creating_replica", "Patroni is copying the leader's data to it (creating replica)",
+                         "Wait for the copy. If it fails again and again, read Patroni's log there.",
+                         "PostgresStandbyMissing", FaultLevel::kDefect};
+const Cause kDatabaseDenied{"denied",
+                            "does not admit the exporter to its database",
+                            "Set the key database, or the database in the connection string, to one that the "
+                            "exporter's role may connect to.",
+                            "PostgresNobodyLooking",
+                            FaultLevel::kDefect,
+                            "PostgresStandbyMissing"};
 
 namespace {
 
@@ -590,8 +640,8 @@ const Cause kPollFailing{"failing",
                          "PostgresStandbyMissing"};
 const Cause kPollDenied{"denied",
                         "rejects the exporter's login",
-                        "Correct the exporter's user, password or certificates, or its entry in pg_hba.conf. If "
-                        "these have not changed, check whether other clients can connect.",
+                        "Correct the exporter's user, password, database or certificates, or its entry in "
+                        "pg_hba.conf. If these have not changed, check whether other clients can connect.",
                         "PostgresNobodyLooking",
                         FaultLevel::kDefect,
                         "PostgresStandbyMissing"};

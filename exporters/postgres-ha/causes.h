@@ -40,6 +40,9 @@ extern const Cause kDemoted;
 // The variants of kAboutToTakeOver and kNotTakenOver for other failover managers.
 extern const Cause kManagerCanPromote, kManagerOverdue;
 
+// What remains to be done without a failover manager, and for a single server.
+extern const Cause kCanReplaceLeader, kNoStandbyLeft, kOnlyServer, kRunsAsStandby;
+
 // Members with another system identifier.
 extern const Cause kForeign, kAmbiguousIdentity;
 
@@ -56,7 +59,7 @@ extern const Cause kSharedAddresses, kSiteWithoutMember, kSiteUndiscovered;
 
 // Why a particular member would not be promoted.
 extern const Cause kOtherSite, kUnlisted, kNoReplica, kNotRunning, kNoFailoverTag, kNoWatchdog, kPatroniSilent,
-    kNoResponse, kNoStandby, kLowerLimits, kNotSynchronous, kTooFarBehind;
+    kNoResponse, kNoStandby, kLowerLimits, kNotSynchronous, kTooFarBehind, kNotConnected, kNoManager;
 bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 
 // Problems while writes work.
@@ -84,6 +87,8 @@ extern const Cause kReplayPausedSafely, kFedFromArchive;
 // Checks that the exporter cannot make.
 extern const Cause kNewSessionsUnknown, kPoolerUnreadable, kApplicationUnverified, kRouteUnverified, kWritePortRejects,
     kEtcdUnreachable, kDetailsHidden, kTargetSilent;
+// The variant of kDetailsHidden for servers without Patroni.
+extern const Cause kDetailsNotShown;
 // What the servers report about themselves.
 extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait, kArchivingFails, kSlotRetains,
     kSlotUnusable, kSequenceRunsOut, kArchivingSlow, kManyConnections, kPoolNearLimit, kOldTransaction, kWraparoundNear,
@@ -91,11 +96,17 @@ extern const Cause kLoginLimit, kLoginsDisabled, kPasswordExpired, kLongLockWait
 // What the faults of the standbys mean for the next failure.
 extern const Cause kNoCandidate, kSiteWithoutStandby, kRpoAtRisk, kHistoryDiverged, kStandbyHangs, kStandbyRefuses,
     kFewMembers, kFewMembersOfStandbyCluster, kProxyMismatch, kCommitsWouldWait;
+// The variant of kCommitsWouldWait for a pair without Patroni.
+extern const Cause kCommitsWouldWaitInPair;
+// The only member has lost the standby that it streamed to, or the server that it followed.
+extern const Cause kStandbyGone, kWithoutUpstream;
 // Outages that keep recurring, of the leader, its ports and the application. See downtime.h.
 extern const Cause kOftenDown, kFailsOften, kWritePortOftenDown, kWritePortFailsOften, kReadPortFailsOften,
     kClientsOftenFail, kClientsSometimesFail;
 
 // Why a poll failed, or null if it succeeded. It is always a defect, because the member may be a standby.
 const Cause* Of(Answer answer);
+// The variants of those for which Patroni's list or the server's error gives the reason.
+extern const Cause kBeingCloned, kDatabaseDenied;
 
 }  // namespace cause

@@ -66,7 +66,8 @@ void AddMissingRights(const ClusterSnapshot& cluster, std::vector<CoverageGap>& 
   const std::string to_role = " TO " + role + ";";
   const std::string where = " Run as a superuser on " + leader->label + ", in the exporter's database:";
   if (const ServerHealth* health = leader->health.At(cluster.now.at); health != nullptr && health->lacks_pg_monitor)
-    gaps.push_back({.why = "The sessions and the replication of " + cluster.options.name + " are hidden." + where,
+    gaps.push_back({.why = "The sessions and the replication of " + cluster.options.name +
+                           " are hidden, unless the exporter's role inherits pg_monitor." + where,
                     .commands = {"GRANT pg_monitor" + to_role}});
   if (std::ranges::any_of(cluster.members, [](auto& member) { return member.canary.disk_untested; }))
     gaps.push_back({.why = "A full disk is not noticed in " + cluster.options.name + "." + where,
@@ -86,10 +87,11 @@ std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set) {
     const CoverageGap::Entry entry{"clusters", cluster.options.name, cluster.sites.size() > 1 ? site.name : ""};
     AddStoreGaps(site, entry, gaps);
     if (site.patroni.empty() && site.members.size() > 1 && !site.failover_time)
-      gaps.push_back({"If a failover manager such as repmgr runs, forecasts need the time that it takes.",
+      gaps.push_back({"Manual failover is assumed. If a failover manager such as repmgr runs, set its time.",
                       {"failover_time: 60s"},
                       entry});
-    if (!site.routes.empty() && site.haproxies.empty() && !site.route_hosts)
+    const bool fails_over = cluster.HasFailoverManager() && !cluster.IsSingleServer();
+    if (fails_over && !site.routes.empty() && site.haproxies.empty() && !site.route_hosts)
       gaps.push_back(
           {"Forecasts need to know whether the routes follow a new leader. Without HAProxy, set routes.hosts.",
            {R"(haproxy: [{url: "http://HAPROXY-HOST:7000/;csv"}])"},

@@ -4,8 +4,8 @@
 // What can happen to a data set without a change of leader. The story of split_brain names
 // who gave way, that of two_leaders both, and the others who leads afterwards.
 inline const std::vector<IncidentKind> kPostgresIncidents = {
-    {"in_place_recovery", " crashed and recovered, without a failover"},
-    {"restart", " was restarted, without a failover"},
+    {"in_place_recovery", " crashed and recovered"},
+    {"restart", " was restarted"},
     {"demotion", " was demoted and promoted again"},
     {"timeline_regression", " was promoted with an older timeline than the last leader had",
      "PostgresTimelineWentBack", true},

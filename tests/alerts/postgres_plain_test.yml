@@ -2,6 +2,20 @@
 rule_files: [../../alerts/postgres-ha.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
+  - name: "PostgresNoFailoverCandidate: the only member has lost a standby that is not configured"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="a",target_site="local"}', values: 0x20}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="local"}', values: 1x20}
+      - {series: 'postgres_ha_member_writable{pg_cluster="a",target_site="local",member="m"}', values: 1x20}
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="standby_gone",is="no longer streams to a standby",
+          cause_level="danger",cause_alert="PostgresNoFailoverCandidate"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="a"}', value: 1}]
+
   - name: "PostgresReplicationLag: b fires; a is the last standby and is disconnected, which is another alert"
     interval: 15s
     input_series:

@@ -304,7 +304,7 @@ TEST(SiteFailure, ATakeoverLeadsWithWhoServesAndWhatStaysStopped) {
       world.is_released = is_released;
       if (is_released) world.home.role = "standby";
       EXPECT_THAT(CardsOf(world), testing::ElementsAre(AllOf(HasSubstr("<h1>Site cloud serves the users"),
-                                                             HasSubstr("must stay stopped"), HasSubstr("Patroni"),
+                                                             HasSubstr("must stay stopped"), HasSubstr("manager"),
                                                              HasSubstr("runbooks/procedures/site-lost"))));
       EXPECT_THAT(world.Page(), Not(HasSubstr("Start ")));
     }

@@ -8,7 +8,7 @@ import postgres_advice
 from patroni_advice import PAGES, PATRONICTL
 from postgres_advice import SECONDS, confirmed
 from postgres_console import accepts_writes, count_leaders, query, rows_if_up, save_data, saved_writes, shell, stored_writes
-from printed_steps import allows, await_text, command, read_runbook, says
+from printed_steps import allows, await_text, command, read_runbook, says, statement
 from rig.machines import Machine
 from rig.patroni import Cluster, is_etcd_healthy, request
 from rig.postgres import Postgres, Upstream, members_entry
@@ -119,6 +119,29 @@ def pg_advice_other_site_took_over(scene: Scene) -> None:
     old.lose_power()
     await_lock_expiry(scene, standby)
     assert not force_failover(old, standby, remote.host), "the checks have allowed a failover beside the other site's leader"
+
+
+def promote_manually(old: Machine, standby: Machine) -> bool:
+    text = read_runbook("PostgresNoLeader")
+    if not allows(text, {"Without a failover manager, confirm at its console that the old leader is off": lambda: not old.is_on}):
+        return False
+    query(standby, statement(text, "select pg_promote"))
+    return True
+
+
+@setup(up=1, may_page="PostgresNoLeader PostgresNoFailoverCandidate", seconds=SECONDS)
+def pg_advice_manual_failover(scene: Scene) -> None:
+    """In turn: the leader of a pair without a failover manager is cut off, and it loses power."""
+    old, standby = postgres_advice.pair(scene, {"wal_receiver_timeout": "5s"})
+    old.set("synchronous_standby_names", standby.name)
+    postgres_advice.watch(scene, old, standby)
+    postgres_advice.obey(scene, [], old, standby)
+    old.host.disconnect()
+    await_text(scene, "db2: no failover manager is configured")
+    assert not promote_manually(old.host, standby.host), "the check has allowed a promotion beside a leader that is only cut off"
+    old.host.lose_power()
+    assert promote_manually(old.host, standby.host), "the check has refused a promotion although the leader is off"
+    await_client(scene)
 
 
 # Two leaders

@@ -88,6 +88,7 @@ class Seen:
     reported_downtime_ratio: float = 0  # The exporter's highest share.
     downtime: Optional[Downtime] = None  # It is None without a client.
     data_has_vanished: bool = False
+    report_without_patroni: str = ""  # The whole report, if it is on PostgreSQL without Patroni.
 
 
 def harm_of_advice(steps: set[str], obedience: Obedience) -> list[str]:

@@ -120,6 +120,13 @@ class Floors(unittest.TestCase):
         self.assertEqual(violations("x", Seen(data_has_vanished=True), is_cache=True), [])
         self.assertEqual(violations("x", Seen([WARNING], status=self.DEFECT, data_has_vanished=True)), [])
 
+    def test_only_a_cluster_with_patroni_may_speak_of_it(self):
+        alert = Alert("Late", "P3", True, "Pause Patroni.")
+        self.assertEqual(violations("x", Seen([alert])), [])
+        self.assertEqual(violations("x", Seen([alert], report_without_patroni="PostgresNoFailoverCandidate")),
+                         ["SPEAKS OF PATRONI: Pause Patroni."])
+        self.assertEqual(violations("x", Seen(report_without_patroni="Ports and etcd")), ["SPEAKS OF PATRONI: Ports and etcd"])
+
 
 if __name__ == "__main__":
     unittest.main()

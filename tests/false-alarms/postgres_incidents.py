@@ -312,7 +312,7 @@ def pg_healthy_replay_paused(scene: Scene) -> None:
     standby.sql("select pg_wal_replay_pause()")
 
 
-@setup(pages="PostgresReplicationLag", cause="data_old", says="max_connections is lower than on the leader",
+@setup(pages="PostgresNoFailoverCandidate", cause="data_old", says="max_connections is lower than on the leader",
        quiet="PostgresNeedsAttention", up=1)
 def pg_incident_limit_raised_on_leader(scene: Scene) -> None:
     """max_connections is raised on the leader only, so the standby pauses its replay."""
@@ -345,7 +345,7 @@ def pg_incident_old_leader_diverged(scene: Scene) -> None:
     old.boot()
 
 
-@setup(pages="PostgresReplicationLag", says="not connected to its upstream", up=1)
+@setup(pages="PostgresNoFailoverCandidate", says="not connected to its upstream", up=1)
 def pg_incident_replication_rejected(scene: Scene) -> None:
     """The leader no longer admits its standby."""
     leader, _ = pair(scene)
@@ -473,7 +473,7 @@ def pg_incident_standby_behind_firewall(scene: Scene) -> None:
         standby.host.drop(f"to {scene.observer.address}")
 
 
-@setup(pages="PostgresRpoAtRisk", cause="rpo_at_risk", up=1, seconds=45)
+@setup(pages="PostgresRpoAtRisk PostgresNoFailoverCandidate", cause="rpo_at_risk", up=1, seconds=45)
 def pg_incident_standby_loses_power(scene: Scene) -> None:
     """The only standby loses power, and the leader still lists it as streaming."""
     leader = Postgres(scene.machine("db1", "postgres"))

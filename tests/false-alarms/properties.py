@@ -4,6 +4,7 @@ Agreement: the status and the alerts have the same level.
 Memory: an exporter that restarts with its state reaches the judgement of one that kept running. One without state may know
 less, but does not call a faulty service healthy.
 Floors: a fault on the status page raises an alert, what is often down is down, and vanished data is reported.
+Words: PostgreSQL without Patroni has no text on Patroni.
 """
 import re
 
@@ -116,9 +117,15 @@ def unreported_loss(seen: Seen, is_cache: bool) -> list[str]:
     return ["VANISHED DATA IS NOT REPORTED"] if seen.data_has_vanished and not is_cache and not is_reported else []
 
 
+def words_on_patroni(seen: Seen) -> list[str]:
+    texts = [seen.report_without_patroni, *(alert.text for alert in seen.alerts)] if seen.report_without_patroni else []
+    found = (re.search(r".{0,40}(patroni|etcd|\bttl\b|\bnofailover).{0,40}", text, re.I) for text in texts)
+    return ["SPEAKS OF PATRONI: " + words[0] for words in found if words]
+
+
 def violations(setup: str, seen: Seen, is_cache: bool = False) -> list[str]:
     found = [] if setup in AGREEMENT_EXCEPTIONS else disagreements(seen)
-    found += unreported_faults(setup, seen) + misjudged_downtime(seen) + unreported_loss(seen, is_cache)
+    found += unreported_faults(setup, seen) + misjudged_downtime(seen) + unreported_loss(seen, is_cache) + words_on_patroni(seen)
     if seen.restarted and seen.restarted != seen.status and setup not in RESTART_EXCEPTIONS:
         found.append(f"FORGETS: {seen.status}, but {seen.restarted} after a restart")
     if seen.newcomer and overlooks_fault(seen.newcomer, seen.status) and setup not in FIRST_START_EXCEPTIONS:

@@ -3,6 +3,7 @@ import functools
 import importlib
 import json
 import pathlib
+import re
 import signal
 import tempfile
 import time
@@ -157,6 +158,9 @@ class Scene:
         lately = self.prometheus.query('last_over_time(ha_cause_level_info{cause_level!="note"}[8m])')
         seen.declared_lately = {series["metric"]["cause_alert"] for series in lately}
         seen.reported_downtime_ratio = max((value for _, value in page.all("ha_downtime_ratio")), default=0)
+        if self.exporter.kind == "postgres-ha" and not any(
+                re.match("patroni|etcd", labels["collector"]) for labels, _ in page.all("sentinel_exporter_collector_success")):
+            seen.report_without_patroni = json.dumps(reports)
         if self.newcomer:
             seen.restarted, seen.newcomer = status_of(self.restarted), status_of(self.newcomer)
         if self.client:

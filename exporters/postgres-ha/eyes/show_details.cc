@@ -245,11 +245,7 @@ absl::Status ShowDetails(const std::vector<absl::StatusOr<Rows>>& answers, bool 
   if (auto* waiting = standby ? nullptr : rows(5, 2); waiting && waiting->rows.size() == 1 && waiting->rows[0][0])
     kArchiveStatusColumns.Add(out, {}, waiting->rows[0]);
   if (auto* ages = standby ? nullptr : rows(6, 4); ages && ages->rows.size() == 1) ShowWraparound(ages->rows[0], out);
-  if (!monitor) {
-    first_error.Update(
-        absl::PermissionDeniedError("replication and sessions are hidden: grant pg_monitor"));
-    return first_error;
-  }
+  if (!monitor) return first_error;  // The verdict reports what is hidden.
   if (sessions) ShowSessions(*sessions, out);
   if (replication) ShowReplication(*replication, out);
   if (receiver) ShowReceiver(*receiver, out);

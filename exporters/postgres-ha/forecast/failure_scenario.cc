@@ -348,16 +348,19 @@ void CheckStore(const Scenario& s, const StoreLoss& on_loss, Checklist& list) {
   constexpr std::string_view kName = "store_quorum";
   const Tri majority = StoreKeepsMajority(s);
   const std::string store = s.site.store.all.empty() ? "The store" : "etcd";
+  const std::string keys =
+      s.HasPatroni() || !s.site.store.all.empty() ? "etcd.endpoints or store_servers" : "store_servers";
   if (majority.IsNo())
     return list.Failed(kName, store + " loses its majority" + on_loss.consequence, s.site.store_polled, on_loss.after);
   if (!HasConfiguredStore(s)) {
     if (majority.IsYes()) return list.Met(kName, "The store is not affected.", kFromConfiguration);
     return list.Unknown(kName, "Part of the failover manager's store may be there.",
-                        "List its servers in etcd.endpoints or store_servers, which may be empty.");
+                        "List its servers in " + keys + ", which may be empty.");
   }
   const StoreVotes votes = CountVotes(s);
   const std::string remedy =
-      "List every server of the store in etcd.endpoints or store_servers, with the same host as the member on its "
+      "List every server of the store in " + keys +
+      ", with the same host as the member on its "
       "machine and in the entry of its site. If a machine has several addresses, list them in machines.";
   if (!votes.total)
     return list.Unknown(kName, "etcd has not reported its member list.", "Check etcd.endpoints and etcd.user.");

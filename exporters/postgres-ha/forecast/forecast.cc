@@ -33,6 +33,18 @@ bool CheckClusterState(const ClusterSnapshot& cluster, Checklist& list) {
   return false;
 }
 
+// Continues a remedy, if the exporter's role lacks pg_monitor on any member.
+std::string AdviceOnGrant(const ClusterSnapshot& cluster) {
+  const bool lacks_grant = std::ranges::any_of(cluster.members, [&](const MemberSnapshot& m) {
+    const ServerHealth* health = m.health.At(cluster.now.at);
+    return health != nullptr && health->lacks_pg_monitor;
+  });
+  return lacks_grant ? " Grant pg_monitor to the exporter." : "";
+}
+
+// Ends a remedy for a standby that should not be promoted.
+std::string OrExcludeIt(const Scenario& s) { return s.HasPatroni() ? ", or give it the tag nofailover." : "."; }
+
 void CheckPatroniState(const Scenario& s, Checklist& list) {
   constexpr std::string_view kName = "patroni_state";
   const MemberSnapshot& leader = *s.cluster.leader();
@@ -68,12 +80,13 @@ double CheckCommits(const Scenario& s, const MemberList& leaders, Checklist& lis
     list.Failed(kName, subject + " wait for synchronous standbys, and too few remain.", leader.poll.last.end);
   else if (outlook.continues.IsUnknown())
     list.Unknown(kName, subject + " wait for synchronous standbys, and it is unknown whether enough remain.",
-                 "Check that they stream, replay without delay, and have a running Patroni. Grant pg_monitor to the "
-                 "exporter, and give each member the name of its application_name.");
+                 (s.HasPatroni() ? "Check that they stream, replay without delay, and have a running Patroni."
+                                 : "Check that they stream, and give each member the name of its application_name.") +
+                     AdviceOnGrant(s.cluster));
   else if (const MemberSnapshot* slow = SlowReplacement(s.cluster, leader, s.failed))
-    list.Unknown(
-        kName, subject + " may have to wait for " + slow->label + ", which does not keep up.",
-        "See on the status page why it lags, or exclude it with the tag nosync or in synchronous_standby_names.");
+    list.Unknown(kName, subject + " may have to wait for " + slow->label + ", which does not keep up.",
+                 std::string("See on the status page why it lags, or exclude it ") +
+                     (s.HasPatroni() ? "with the tag nosync or " : "") + "in synchronous_standby_names.");
   else
     list.Met(kName,
              subject + (outlook.stall_seconds > 0 ? " stall until another standby confirms them." : " continue."),
@@ -159,6 +172,7 @@ std::string WhyNoCandidate(const Scenario& s) {
   bool has_remote_standby = false;
   for (auto& m : s.cluster.members) {
     const Cause* why_not = s.Survives(m) && m.prospect ? m.prospect->why_not : nullptr;
+    if (why_not == &cause::kNoManager) return "No failover manager is configured.";
     if (why_not == &cause::kOtherSite)
       has_remote_standby = true;
     else if (why_not != nullptr)
@@ -182,9 +196,8 @@ bool CheckCandidate(const Scenario& s, const MemberList& candidates, Checklist& 
                                    [&](auto& m) { return s.Survives(m) && WouldBePromoted(m).IsUnknown(); });
   if (unknown && has_quorum) {
     list.Unknown(kName, "It is unknown whether a standby would replace " + leader.label + ".",
-                 s.HasPatroni()
-                     ? "Check the exporter's access to the standbys and their Patroni."
-                     : "Set failover_time if a failover manager is in use, and grant pg_monitor to the exporter.");
+                 s.HasPatroni() ? "Check the exporter's access to the standbys and their Patroni."
+                                : "Check the exporter's access to the standbys, and that they stream without a delay.");
     return false;
   }
   const std::string reason = s.site.paused() ? "Patroni is paused."
@@ -227,10 +240,10 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
       return list.Unknown(kName, m.label + " may be chosen, and has stopped receiving WAL.", "Check its WAL receiver.");
     if (m.lags || m.server.replay_delay_seconds > 0)
       return list.Unknown(kName, m.label + " may be chosen, and would first have to replay its backlog.",
-                          "See on the status page why it lags, or give it the tag nofailover.");
+                          "See on the status page why it lags" + OrExcludeIt(s));
     if (const Cause* why = WhyNoNewSession(m))
       return list.Unknown(kName, m.label + " may be chosen, and new sessions fail there: " + std::string(why->is) + ".",
-                          "See the status page, or give it the tag nofailover.");
+                          "See the status page" + OrExcludeIt(s));
     if (const MemberSnapshot* other = StandbyThatCannotFollow(s, m))
       return list.Unknown(
           kName,
@@ -300,6 +313,8 @@ std::string WhySlow(const Scenario& s, double promotion_seconds) {
 }
 
 void CheckWithoutLeader(const Scenario& s, Checklist& list) {
+  if (const MemberSnapshot& leader = *s.cluster.leader(); s.cluster.IsSingleServer())
+    return list.Failed("candidate", leader.label + " is the only server that is configured.", leader.poll.last.end);
   list.AssumeInGeneral("No unlogged table holds data that must survive: such tables are empty after a failover.");
   const MemberList candidates = EligibleMembers(s);
   if (!CheckCandidate(s, candidates, list)) return;

@@ -24,7 +24,8 @@ const Metric kCandidates("postgres_ha_patroni_failover_candidates", Type::kGauge
                          "How many members Patroni could promote if the leader failed now: running, without the tag "
                          "nofailover, responding to SQL, within maximum_lag_on_failover, and synchronous if required. "
                          "While Patroni is paused, they can only be promoted manually. In a standby cluster: how many "
-                         "could become standby leader.",
+                         "could become standby leader. Without Patroni: how many standbys on the leader's site follow it, "
+                         "if that site should have one.",
                          "pg_cluster", "target_site");
 
 const MetricTable<PatroniMember, 3> kListedMember({"pg_cluster", "target_site", "member"}, {

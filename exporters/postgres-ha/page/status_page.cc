@@ -20,12 +20,12 @@ ReportCell MemberStateCell(const ClusterSnapshot& cluster, const MemberSnapshot&
   if (!m.Fresh(cluster.now.at))
     return {entry ? "According to Patroni: " + entry->role + ", " + entry->state : "Unknown"};
   if (m.retired) return {"Shut down, and no longer listed by Patroni"};
-  if (const Cause* cause = cause::Of(m.sql.value().answer)) return {Capitalised(std::string(cause->is)), true};
+  if (const Cause* cause = CauseOfFailedPoll(m)) return {Capitalised(std::string(cause->is)), true};
   if (m.server.foreign) return {"Belongs to another cluster", true};
   if (!m.alias_of.empty()) return {"Alias of " + m.alias_of};
   if (m.sql->in_recovery) {
     if (m.lag.diverged_bytes > 0) return {"Replica, diverged from the leader", true};
-    if (m.sql->receiving_timeline || (entry && entry->state == "streaming")) return {"Replica, streaming"};
+    if (m.HasReceiver(cluster.now.at) || (entry && entry->state == "streaming")) return {"Replica, streaming"};
     return {m.sql->archive_fed ? "Replica, fed from an archive" : "Replica"};
   }
   if (m.refusal) return {"Leader, accepts no writes: " + std::string(m.refusal->is), true};
@@ -44,6 +44,7 @@ ReportCell CandidateCell(const MemberSnapshot& m) {
   if (m.prospect->promoted.IsUnknown()) return {"unknown"};
   if (m.prospect->promoted.IsYes()) return {"yes"};
   const Cause* why = m.prospect->why_not;
+  if (why == &cause::kNoManager) return {"only manually"};
   const bool by_design = why == &cause::kOtherSite || why == &cause::kUnlisted;
   return {"no: " + std::string(why->is), !by_design};
 }
@@ -83,9 +84,17 @@ ReportCell ApplicationCell(const std::optional<ApplicationLook>& check) {
 std::string PortName(RouteKind kind) { return kind == RouteKind::kReadWrite ? "Write port" : "Read port"; }
 
 ReportTable ComponentTable(const ClusterSnapshot& cluster) {
-  ReportTable table{"Members, ports and etcd", {"Name", "State", "Lag", "Failover candidate"}, {}, ""};
+  const bool has_etcd = std::ranges::any_of(cluster.sites, [](auto& site) { return !site.own_etcd.all.empty(); });
+  ReportTable table{has_etcd ? "Members, ports and etcd" : "Members and ports",
+                    {"Name", "State", "Lag", "Failover candidate"},
+                    {},
+                    ""};
   for (auto* m : cluster.MembersInSiteOrder())
     table.rows.push_back({{m->label, false, m->id.site}, MemberStateCell(cluster, *m), LagCell(*m), CandidateCell(*m)});
+  if (cluster.IsSingleServer()) {
+    table.columns.resize(2);
+    for (auto& row : table.rows) row.resize(2);
+  }
   for (auto& site : cluster.sites)
     for (auto& route : site.routes)
       table.rows.push_back({{PortName(route.kind), false, ToText({route.host, route.port})},
@@ -264,8 +273,22 @@ SurvivalCard NextCardWithoutLeader(const ClusterSnapshot& cluster) {
   return CardTitled(survival, title, {{"Data", loss}});
 }
 
+// Servers that are not set up to survive the loss of the leader's machine are complete as they are, so that is no
+// warning. The forecasts still say what each failure would do.
+bool IsNextFailureJudged(const ClusterSnapshot& cluster) {
+  if (cluster.has_patroni) return true;
+  if (cluster.IsSingleServer()) return false;
+  const auto breaks_failover = [](const ServerComparison& comparison) {
+    return std::ranges::count(comparison.differences, DifferenceEffect::kBreaking, &Difference::effect) > 0;
+  };
+  if (cluster.state.up == true && std::ranges::any_of(ComparisonsOf(cluster), breaks_failover)) return true;
+  if (!cluster.HasFailoverManager()) return false;
+  return cluster.state.up == false || cluster.ServerCount() > 2 || cluster.leading_site().demotes_old_leader;
+}
+
 SurvivalCard NextCard(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
   if (cluster.state.split_brain) return {};  // A forecast would only distract from the split brain.
+  if (!IsNextFailureJudged(cluster)) return {};
   const bool leader_works = cluster.state.up == true && cluster.leader() != nullptr;
   SurvivalCard card = leader_works ? NextCardWhileUp(cluster, forecasts) : NextCardWithoutLeader(cluster);
   // Without a leader this would read as an instruction, which only the diagnosis may give.

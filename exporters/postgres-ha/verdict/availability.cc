@@ -29,9 +29,14 @@ bool AllFollow(const Membership& members, Instant now) {
   auto follows = [&](const Members::value_type& item) {
     const Member& m = item.second;
     const bool recent = m.sql && now - m.poll.last.end < StaleAfter(*members.options().Site(item.first.site));
-    return recent && m.sql->in_recovery && (m.sql->receiving_timeline || m.sql->archive_fed);
+    return recent && m.sql->in_recovery && (m.HasReceiver(now) || m.sql->archive_fed);
   };
   return !members.all().empty() && std::all_of(members.all().begin(), members.all().end(), follows);
+}
+
+// A name may stand for more servers than it has revealed, so only a configured address counts.
+bool IsLoneMember(const Membership& members) {
+  return members.all().size() == 1 && members.all().begin()->second.address.configured;
 }
 
 bool MayLead(const Membership& members, const MemberId& id, const Member& m) {
@@ -85,13 +90,15 @@ void Availability::ObserveAnchor(const Evidence& evidence, bool reached) {
 }
 
 // The conclusion is kept, because a broken stream or a restarted standby says nothing about the upstream server.
-void Availability::ObserveUpstream(const Membership& members, Instant now) {
-  if (!AllFollow(members, now)) {
+void Availability::ObserveUpstream(const Membership& members, Instant poll_end, const Now& now) {
+  if (!AllFollow(members, poll_end)) {
     all_follow_since_.reset();
     return;
   }
-  if (!all_follow_since_) all_follow_since_ = now;
-  if (now - *all_follow_since_ >= kDeadUpstreamTimeout) has_foreign_upstream_ = true;
+  if (!all_follow_since_) all_follow_since_ = poll_end;
+  if (IsLoneMember(members) || poll_end - *all_follow_since_ >= kDeadUpstreamTimeout) has_foreign_upstream_ = true;
+  // While a standby starts, nothing tells it from a primary that is down.
+  if (has_foreign_upstream_ && LeadsElsewhere(members, poll_end)) service_.LoseSight(now);
 }
 
 bool Availability::LeadsElsewhere(const Membership& members, Instant now) const {
@@ -124,6 +131,9 @@ Result Availability::Classify(const Membership& members, const MemberId& id) con
   // The leader may be at another address of the name, or at one that the resolver does not reveal.
   if (m.address.configured && name.has_unidentified_server && m.sql->in_recovery) return Result::kVoid;
   if (found_by_name && name.lookup_fails && MetBy(*m.sql) == PollOutcome::kSilent) return Result::kVoid;
+  // Without pg_monitor, only the activity shows whether a standby follows a leader, and the first poll lacks it.
+  const bool may_follow = m.sql->in_recovery && m.activity.Last() == nullptr && service_.last_holder().empty();
+  if (may_follow && IsLoneMember(members)) return Result::kVoid;
   // A missing route is a local error, unless another host has been reached since.
   const bool network_works = m.poll.no_network_since && last_contact_ > m.poll.no_network_since;
   // An open outage may come from the state file. The earlier process proved that the addresses work from this host.

@@ -25,7 +25,7 @@ class Availability {
   void ObserveContact(Instant poll_begin);
   void ObserveAnchor(const Evidence& evidence, bool reached);
   // Tracks whether all members follow a primary that is not configured. Call it after each SQL poll.
-  void ObserveUpstream(const Membership& members, Instant now);
+  void ObserveUpstream(const Membership& members, Instant poll_end, const Now& now);
   // Evaluates the last SQL poll of a member, for which Classify() returned `result`.
   RoundResult ObserveMember(const Membership& members, const MemberId& leader, const MemberId& id, Result result,
                             const std::optional<WriteTrouble>& trouble, const Now& now);

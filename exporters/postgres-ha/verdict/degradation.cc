@@ -163,7 +163,9 @@ Causes OfServerHealth(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const ServerHealth* health = m.health.At(cluster.now.at);
   if (health == nullptr) return causes;
   Append(causes, OfDamagedPages(cluster, m, *health));
-  if (health->lacks_pg_monitor) causes.push_back({&cause::kDetailsHidden, m.label});
+  // A provider may grant only one role, while the operator of a Patroni cluster can grant pg_monitor.
+  if (health->lacks_pg_monitor)
+    causes.push_back({cluster.has_patroni ? &cause::kDetailsHidden : &cause::kDetailsNotShown, m.label});
   if (m.id == cluster.last_leader)
     for (auto& barrier : health->barriers) causes.push_back({&CauseOfBarrier(barrier.reason), barrier.subject});
   Append(causes, OfExceededLimits(cluster, m, *health));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
@@ -63,8 +64,27 @@ Causes OfRuledOutFailover(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+// Without a failover manager there is nothing to wait for, and repairing the leader is as good a remedy as any.
+Causes OfManualFailover(const ClusterSnapshot& cluster) {
+  if (!cluster.needs_operator) return {{&cause::kMayRecover}};
+  const auto is_local = [&](const MemberSnapshot& m) { return m.id.site == cluster.leading_site_name; };
+  if (auto* local = BestForManualPromotion(cluster, is_local))
+    return {{&cause::kCanReplaceLeader, local->label, LossIfPromoted(cluster, *local)}};
+  Causes causes = OfRuledOutFailover(cluster);
+  if (causes.at(0).cause == &cause::kNoEligibleMember) causes.at(0).cause = &cause::kNoStandbyLeft;
+  return causes;
+}
+
+// A single server has no failover to report on.
+Causes OfOnlyServer(const ClusterSnapshot& cluster) {
+  for (auto& m : cluster.members)
+    if (m.RespondsAsStandby()) return {{&cause::kRunsAsStandby, m.label}};
+  return {{&cause::kOnlyServer}};
+}
+
 // States which member will be promoted, or could be promoted manually.
 Causes OfPendingFailover(const ClusterSnapshot& cluster) {
+  if (!cluster.HasFailoverManager()) return OfManualFailover(cluster);
   if (auto* promoted = MemberBeingPromoted(cluster)) {
     Causes causes = OfCommitsAfterPromotion(cluster, *promoted);
     causes.push_back({&cause::kBeingPromoted, promoted->label});
@@ -168,6 +188,7 @@ Causes OfMissingLeader(const ClusterSnapshot& cluster) {
   if (auto* leader = cluster.leader(); leader != nullptr && leader->stop.shut_down)
     causes.push_back({cluster.demotion ? &cause::kDemoted : &cause::kShutDown, leader->label});
   Causes outlook = OfResumedWrites(cluster);
+  if (outlook.empty() && cluster.IsSingleServer()) outlook = OfOnlyServer(cluster);
   if (outlook.empty()) {
     if (causes.empty()) causes.push_back({&cause::kNoLeader});
     outlook = OfPendingFailover(cluster);
@@ -212,6 +233,12 @@ Causes OfState(const ClusterSnapshot& cluster) {
   return Explaining(cause::kAmbiguousIdentity, causes);
 }
 
+// Only English messages are understood. The advice for any rejected login names the database too.
+bool ConcernsDatabase(const std::string& error) {
+  return absl::StrContains(error, "permission denied for database") || absl::StrContains(error, "no such database") ||
+         (absl::StrContains(error, "database \"") && absl::StrContains(error, "\" does not exist"));
+}
+
 }  // namespace
 
 Causes OfStoreOutage(const EtcdHealth& etcd) {
@@ -248,6 +275,12 @@ Causes OfFormerLeadersSites(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+const Cause* CauseOfFailedPoll(const MemberSnapshot& member) {
+  const Answer answer = member.sql.value().answer;
+  const bool is_being_cloned = member.listed && member.patroni.entry->state == "creating replica";
+  return is_being_cloned && answer != Answer::kAnswered ? &cause::kBeingCloned : cause::Of(answer);
+}
+
 Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind) {
   Causes causes;
   for (auto* m : cluster.MembersInSiteOrder()) {
@@ -258,7 +291,7 @@ Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind) {
     // These errors have many forms, and the original message is the most informative.
     const bool quote =
         rejected || answer == Answer::kUnreachable || answer == Answer::kNoWay || answer == Answer::kFailing;
-    causes.push_back({cause::Of(answer), m->label, quote ? m->sql->error : ""});
+    causes.push_back({CauseOfFailedPoll(*m), m->label, quote ? m->sql->error : ""});
   }
   return causes;
 }
@@ -270,7 +303,15 @@ Causes OfUnmonitoredSites(const ClusterSnapshot& cluster) {
   return causes;
 }
 
-std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) { return WithMissingData(cluster, OfState(cluster)); }
+std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
+  Causes causes = WithMissingData(cluster, OfState(cluster));
+  for (Diagnosis& found : causes) {
+    const auto* error = std::get_if<std::string>(&found.detail);
+    if (found.cause == cause::Of(Answer::kDenied) && error != nullptr && ConcernsDatabase(*error))
+      found.cause = &cause::kDatabaseDenied;
+  }
+  return causes;
+}
 
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
   if (const auto seconds = member.lag.loss_seconds) {

@@ -15,6 +15,9 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster);
 enum class PollFailure { kAffectsClients, kRejectsExporter };
 Causes OfFailedPolls(const ClusterSnapshot& cluster, PollFailure kind);
 
+// Why the member's last poll failed, or null if it succeeded.
+const Cause* CauseOfFailedPoll(const MemberSnapshot& member);
+
 Causes OfUnmonitoredSites(const ClusterSnapshot& cluster);
 
 // Lists what is wrong while writes work.

@@ -41,6 +41,12 @@ Attempt AttemptBy(Result result, const SqlLook& look, const Look& times) {
 
 bool Member::TakesWrites() const { return sql && MetBy(*sql) == PollOutcome::kWorking && writes.trouble == nullptr; }
 
+// Without pg_monitor, the receiver's timeline is hidden, but its process is not.
+bool Member::HasReceiver(Instant now) const {
+  const Activity* sessions = activity.At(now);
+  return sql && sql->in_recovery && (sql->receiving_timeline || (sessions != nullptr && sessions->has_receiver));
+}
+
 std::string_view StateOf(const SqlLook& look) {
   if (look.answer == Answer::kLocalError) return "unknown";
   if (look.answer != Answer::kAnswered) return AnswerName(look.answer);

@@ -120,6 +120,7 @@ struct Member {
   bool Answers(Instant now) const { return Fresh(now) && sql->answer == Answer::kAnswered; }
   bool Writable() const { return sql && sql->Writable(); }  // It had the role of a primary in the last poll.
   bool TakesWrites() const;                                 // Writes succeeded there, too.
+  bool HasReceiver(Instant now) const;                      // It is a standby that is connected to its upstream server.
 };
 
 // Whether both members led to the same server when they last responded.

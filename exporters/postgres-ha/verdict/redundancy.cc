@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
@@ -24,11 +25,6 @@ bool ServesReadRoute(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   return !is_taken_out && std::ranges::any_of(cluster.routes.sessions, [&](auto& route) {
     return route.kind == RouteKind::kReadOnly && route.reached.contains(m.label);
   });
-}
-
-bool IsDisconnected(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
-  const Activity* activity = m.activity.At(cluster.now.at);
-  return m.RespondsAsStandby() && !m.sql->archive_fed && activity != nullptr && !activity->has_receiver;
 }
 
 const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
@@ -59,7 +55,8 @@ bool IsBrokenSpare(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
 Causes OfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   Causes causes = OfLowerLimits(cluster, m);
   const SiteSnapshot& site = cluster.leading_site();
-  const bool was_last_candidate = !causes.empty() && site.failover_candidates == 0 && site.SharesClusterWith(m.id.site);
+  const bool is_unfit = !causes.empty() || (m.prospect && m.prospect->why_not == &cause::kNotConnected);
+  const bool was_last_candidate = is_unfit && site.failover_candidates == 0 && site.SharesClusterWith(m.id.site);
   if (causes.empty()) causes.push_back({&CauseOfLag(cluster, m), m.label, Diagnosis::Lag{*m.lag.replay_seconds}});
   const bool is_only_missing = !m.responds || IsBrokenSpare(cluster, m);
   for (auto& found : causes)
@@ -85,6 +82,7 @@ Causes OfStandby(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
 Causes OfMissingCandidates(const ClusterSnapshot& cluster) {
   const SiteSnapshot& site = cluster.leading_site();
   if (site.failover_candidates != 0) return {};
+  if (cluster.IsSingleServer()) return {{&cause::kStandbyGone, cluster.state.holder}};
   Causes causes;
   bool expects_standby = site.expected_members > 1;
   for (auto& m : cluster.members) {
@@ -100,10 +98,12 @@ Causes OfMissingCandidates(const ClusterSnapshot& cluster) {
 }
 
 Causes OfSuccessors(const ClusterSnapshot& cluster) {
+  // That is in the nature of a synchronous pair, unless Patroni is there to end the wait.
+  const bool is_plain_pair = !cluster.has_patroni && cluster.ServerCount() == 2;
   Causes causes;
   for (auto& m : cluster.members)
     if (WouldBePromoted(m).IsYes() && OutlookForCommits(cluster, m).continues.IsNo())
-      causes.push_back({&cause::kCommitsWouldWait, m.label});
+      causes.push_back({is_plain_pair ? &cause::kCommitsWouldWaitInPair : &cause::kCommitsWouldWait, m.label});
   return causes;
 }
 
@@ -121,6 +121,8 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
   const bool is_standby_site = cluster.state.up == true && site.name != cluster.leading_site_name;
   if (!HasFollower(cluster, site) && is_standby_site && site.expected_members.value_or(known) > 0)
     causes.push_back({&cause::kSiteWithoutStandby, who});
+  else if (has_idle_disconnected && cluster.IsSingleServer())
+    causes.push_back({&cause::kWithoutUpstream, cluster.members.at(0).label});
   else if (site.expected_members > known || has_idle_disconnected)
     causes.push_back({&cause::kFewMembers, who});
   if (LeastLossOn(cluster, site.name) > cluster.options.rpo_objective_seconds)

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "exporters/postgres-ha/verdict/availability.h"
+#include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/stuck_standbys.h"
+#include "exporters/postgres-ha/verdict/unlisted_standby.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
 
 namespace {
@@ -54,12 +56,9 @@ std::optional<Prospect> ProspectOf(const MemberSnapshot& m, const ClusterSnapsho
     return Prospect{false, &cause::kUnlisted};
   } else if (m.RespondsAsStandby() && HasLowerLimits(from.members.all(), m)) {
     return Prospect{false, &cause::kLowerLimits};
-  } else if (site.failover_time && m.RespondsAsStandby()) {
-    // The configuration declares another failover manager. Only a standby that is fed without delay counts.
-    const bool streams = m.sql->receiving_timeline || IsStreamedTo(m, cluster.now.at) || cluster.state.up == false;
-    return streams && m.server.replay_delay_seconds == 0 ? Prospect{true} : Prospect{};
+  } else if (!cluster.has_patroni || site.failover_time) {
+    if (const auto prospect = ProspectBySql(cluster, m)) return prospect;
   }
-  // Without Patroni the result is unknown for a working standby, because another tool may promote it.
   return ProspectBy(from.members.all(), roles, m.id, site.reported.settings(), from.history.wal().written, cluster.now);
 }
 
@@ -95,7 +94,8 @@ const Cause* WhyUnmonitored(const SiteSnapshot& site, const ClusterSnapshot& clu
   const bool lacks_address = any_member([](auto& m) { return m.address.host.empty(); });
   if (members.HasAmbiguousAddresses(site.name) && (lacks_address || !has_own_member)) return &cause::kSharedAddresses;
   if (has_own_member || cluster.sites.size() == 1) return nullptr;
-  return site.reported.state || !site.members.empty() ? &cause::kSiteWithoutMember : &cause::kSiteUndiscovered;
+  return site.reported.state || !site.members.empty() || !cluster.has_patroni ? &cause::kSiteWithoutMember
+                                                                              : &cause::kSiteUndiscovered;
 }
 
 void DisqualifyCandidates(ClusterSnapshot& cluster, const Cause& why) {
@@ -116,11 +116,15 @@ ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& lea
   cluster.last_leader = from.history.leader();
   cluster.leading_site_name = leading_site;
   for (auto& site : options.sites) cluster.sites.push_back(SnapshotOfSite(from, site, roles, now));
-  for (auto& [id, member] : from.members.all()) {
-    MemberSnapshot& m = cluster.members.emplace_back(SnapshotOfMember(from, id, now));
-    m.prospect = ProspectOf(m, cluster, from, roles);
+  cluster.has_patroni = !from.members.lists().empty() ||
+                        std::ranges::any_of(options.sites, [](auto& site) { return !site.patroni.empty(); });
+  cluster.expects_unlisted_standby = from.unlisted_standby.is_expected();
+  for (auto& [id, member] : from.members.all()) cluster.members.push_back(SnapshotOfMember(from, id, now));
+  for (auto& m : cluster.members) m.prospect = ProspectOf(m, cluster, from, roles);
+  for (auto& site : cluster.sites) {
+    site.unmonitored = WhyUnmonitored(site, cluster, from.members);
+    if (!cluster.has_patroni && site.name == leading_site) site.failover_candidates = CandidatesBySql(cluster);
   }
-  for (auto& site : cluster.sites) site.unmonitored = WhyUnmonitored(site, cluster, from.members);
   if (!HasPromotionQuorum(cluster)) DisqualifyCandidates(cluster, cause::kNoPromotionQuorum);
   cluster.routes = from.routes.Status(now.at);
   cluster.haproxies = from.haproxy.Status(options, from.members.all(), roles, now.at);
@@ -138,6 +142,13 @@ bool SiteSnapshot::SharesClusterWith(const std::string& site) const {
 const MemberSnapshot* ClusterSnapshot::leader() const {
   auto found = std::find_if(members.begin(), members.end(), [&](auto& m) { return m.id == last_leader; });
   return found == members.end() ? nullptr : &*found;
+}
+
+int ClusterSnapshot::ServerCount() const {
+  int count = 0;
+  for (auto m = members.begin(); m != members.end(); ++m)
+    count += std::none_of(members.begin(), m, [&](auto& earlier) { return IsSameServer(earlier, *m); });
+  return count;
 }
 
 bool ClusterSnapshot::FollowsLeaderElsewhere() const {

@@ -116,9 +116,11 @@ struct ClusterSnapshot {
   DataSetOptions options;
   Service postgres;
   Headline state = postgres.Summary(now);
-  bool leads_elsewhere = false;  // See Availability::LeadsElsewhere().
-  bool identified = false;       // See ClusterIdentity::decided().
-  bool needs_operator = false;   // IsFailoverRuledOut() has held for longer than an election takes to show.
+  bool leads_elsewhere = false;           // See Availability::LeadsElsewhere().
+  bool identified = false;                // See ClusterIdentity::decided().
+  bool needs_operator = false;            // IsFailoverRuledOut() has held for longer than an election takes to show.
+  bool has_patroni = false;               // On any site.
+  bool expects_unlisted_standby = false;  // See UnlistedStandby.
   MemberId last_leader = {};
   std::string leading_site_name = {};
   std::vector<MemberSnapshot> members = {};  // Sorted by MemberId.
@@ -142,6 +144,10 @@ struct ClusterSnapshot {
   const SiteSnapshot& leading_site() const { return site(leading_site_name); }
   bool FollowsLeaderElsewhere() const;  // Then it is no fault that nothing is known about writes.
   std::vector<const MemberSnapshot*> MembersInSiteOrder() const;
+  int ServerCount() const;  // Members that lead to the same server count once.
+  bool IsSingleServer() const { return !has_patroni && ServerCount() == 1; }
+  // Without one in the configuration, every failover is assumed to be manual.
+  bool HasFailoverManager() const { return has_patroni || leading_site().failover_time; }
 };
 
 // What a failover to the site's best standby would lose, in seconds. Absent if that is unknown.
@@ -149,6 +155,7 @@ std::optional<double> LeastLossOn(const ClusterSnapshot& cluster, const std::str
 
 class Availability;
 class StuckStandbys;
+class UnlistedStandby;
 struct WriteChecks;
 
 // The parts of a DataSet that contribute to a snapshot.
@@ -162,6 +169,7 @@ struct SnapshotSources {
   const HaproxyFacts& haproxy;
   const EtcdFacts& etcd;
   const StuckStandbys& stuck_standbys;
+  const UnlistedStandby& unlisted_standby;
 };
 
 ClusterSnapshot TakeSnapshot(const SnapshotSources& from, const std::string& leading_site, const Now& now);

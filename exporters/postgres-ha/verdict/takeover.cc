@@ -97,9 +97,7 @@ bool IsOutsideLeadersCluster(const ClusterSnapshot& cluster, const SiteSnapshot&
 // A former leader that Patroni has demoted is in recovery too, but has no upstream server.
 bool HasUpstream(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   if (!m.responds) return m.lag.is_fed_unseen;
-  const Activity* activity = m.activity.At(cluster.now.at);
-  return m.sql->in_recovery &&
-         (m.sql->receiving_timeline || m.sql->archive_fed || (activity != nullptr && activity->has_receiver));
+  return m.HasReceiver(cluster.now.at) || m.sql->archive_fed;
 }
 
 bool IsSetUpAsStandby(const ClusterSnapshot& cluster, const SiteSnapshot& site) {

@@ -157,7 +157,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
   if (change != ClusterIdentity::Change::kNone) history_.Reset(change);
   logins_.ObservePoll(id, look, e.end);
   if (ReachedHost(look)) availability_.ObserveContact(e.begin);
-  availability_.ObserveUpstream(members_, e.end);
+  availability_.ObserveUpstream(members_, e.end, now);
 
   write_checks_.commit_waits.Observe(id, look, history_.wal().written, time);
   const auto trouble = look.answer == Answer::kAnswered ? write_checks_.TroubleOf(members_, id, e.end) : std::nullopt;
@@ -181,6 +181,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     if (look.Writable() && id == history_.leader()) {
       data_.Observe(members_.all(), id, now);
       stuck_standbys_.Observe(members_.all(), history_, e.end);
+      if (look.activity) unlisted_standby_.Observe(members_, *look.activity, now);
     }
   }
   if (LabelOf(members_.all(), id) == postgres().last_holder()) lost_login_.ObservePoll(look, now);
@@ -309,7 +310,8 @@ std::optional<MemberAddress> DataSet::AddressForClients(Instant now) const {
 
 ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   ClusterSnapshot cluster = TakeSnapshot(
-      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_, stuck_standbys_},
+      {members_, availability_, write_checks_, history_, routes_, patroni_, haproxy_, etcd_, stuck_standbys_,
+       unlisted_standby_},
       LeadingSite().name, now);
   cluster.clients = clients_.Status(now.at);
   if (auto blockage = client_outages_.RestoredBlockage(now); blockage && cluster.state.up == true)
@@ -329,7 +331,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
 int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
-         data_.revision() + lost_login_.revision() + clients_.revision() + stuck_standbys_.revision();
+         data_.revision() + lost_login_.revision() + clients_.revision() + stuck_standbys_.revision() +
+         unlisted_standby_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
@@ -338,7 +341,8 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
           {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()},
           {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
           {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_},
-          {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)}};
+          {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)},
+          {"unlisted_standby", unlisted_standby_.Save()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -349,6 +353,7 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   application_.Restore(file["verified_application"]);
   data_.Restore(file["data"], now);
   lost_login_.Restore(file["login"]);
+  unlisted_standby_.Restore(file["unlisted_standby"]);
   watched_since_unix_seconds_ = file["watched_since"].Number();
   if (const auto saved_at = SavedAt(file, now)) {
     clients_.Restore(file["blocked_clients"], *saved_at, now.at);

@@ -13,6 +13,7 @@
 #include "exporters/postgres-ha/verdict/login_pace.h"
 #include "exporters/postgres-ha/verdict/snapshot.h"
 #include "exporters/postgres-ha/verdict/stuck_standbys.h"
+#include "exporters/postgres-ha/verdict/unlisted_standby.h"
 #include "exporters/postgres-ha/verdict/verified_check.h"
 #include "exporters/postgres-ha/verdict/write_checks.h"
 
@@ -24,6 +25,7 @@
 //   WriteChecks       whether new sessions and commits work on a primary
 //   FailoverHistory   which member leads, and what failovers and incidents lost
 //   StuckStandbys     which lag and divergence an earlier process knew
+//   UnlistedStandby   whether the only member should have a standby
 //   DataWatch         whether the leader still has the data
 //   LostLogin         whether the exporter's role is gone with it
 //   BlockedClients    whether other clients wait or fail all the same
@@ -99,6 +101,7 @@ class DataSet final : public ServiceVerdict {
   BlockedClients clients_;
   FailoverHistory history_;
   StuckStandbys stuck_standbys_;
+  UnlistedStandby unlisted_standby_;
   DataWatch data_;
   LostLogin lost_login_;
   std::optional<double> watched_since_unix_seconds_;

@@ -244,9 +244,10 @@ std::vector<Line> SiteSteps(const Incident& incident) {
              " is off. Use its console, the provider or a person on site, and not the link."}};
   const auto has_new_leader = [](auto& outage) { return outage.service == "postgres" && !outage.change.to.empty(); };
   if (std::ranges::none_of(incident.outages, has_new_leader)) return {};
-  return {
-      {"If site " + site + " has a Patroni cluster of its own, keep its Patroni stopped, and so its whole project. ",
-       "Make that site a standby first: follow the ", RunbookLink(incident, "runbook ", "procedures/site-lost"), "."}};
+  return {{"If site " + site +
+               " had a leader of its own, keep that and any failover manager there stopped, and so its whole project. ",
+           "Make that site a standby first: follow the ", RunbookLink(incident, "runbook ", "procedures/site-lost"),
+           "."}};
 }
 
 std::vector<Line> NextSteps(const Incident& incident) {

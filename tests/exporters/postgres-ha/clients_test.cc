@@ -447,7 +447,9 @@ TEST(NamedCauses, LagNamesItsReason) {
       c.leader.position = 1000 + 100 * t;
       if (each.receives) c.standby.received = c.leader.position;
     });
-    EXPECT_THAT(c.Causes(), ElementsAre(each.why)) << each.why->is;
+    std::vector<const Cause*> expected = {each.why};
+    if (!each.activity.has_receiver) expected.push_back(&cause::kNotConnected);
+    EXPECT_EQ(c.Causes(), expected) << each.why->is;
   }
 }
 
@@ -535,6 +537,7 @@ TEST(Levels, ApplicationStaysVerifiedAcrossARestartUnlessItsCheckChanges) {
 
 TEST(Levels, StoppedServerIsATicketUntilItExplainsAnOutage) {
   Cluster c;
+  c.options.sites[0].expected_members = 1;  // Otherwise the loss of the only standby is a danger of its own.
   c.Play(4, [&](int t) { c.standby = t < 2 ? c.standby : Failed(Answer::kRefused); });
   EXPECT_THAT(c.Alerts(), ElementsAre("PostgresStandbyMissing"));
   c.Play(2, [&](int) { c.leader = Failed(Answer::kRefused); });

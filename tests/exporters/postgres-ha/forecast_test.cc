@@ -848,7 +848,8 @@ TEST(PostgresForecast, UnknownKeysOfPatroniAreIgnoredButAScriptIsNot) {
 TEST(PostgresForecast, OtherManagersNeedFailoverTime) {
   Cluster c;
   c.RemovePatroni();
-  EXPECT_THAT(c.Without("pg1").remedy, HasSubstr("failover_time"));
+  EXPECT_EQ(c.Without("pg1").why, "No failover manager is configured. An operator must promote pg2.");
+  EXPECT_EQ(c.Impact("10.0.0.1"), "by_hand");
   c.site().failover_time = std::chrono::seconds(75);
   c.site().store_servers.emplace();
   EXPECT_EQ(c.Without("pg1").seconds, 75);

@@ -206,6 +206,7 @@ TEST(FailoverManager, GetsItsConfiguredTime) {
   Cluster c{{{"pg1", Primary(1000)}, {"pg2", Standby(1000)}}};
   DataSetOptions options = OneSite(c.servers);
   options.sites[0].failover_time = std::chrono::seconds(5);
+  options.sites[0].demotes_old_leader = true;
   c.set.Configure(options);
   c.Run(2);
   EXPECT_EQ(Describe(c.set, NowAt(c.t)).next.grade, Grade::kGood);

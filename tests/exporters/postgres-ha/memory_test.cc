@@ -68,6 +68,8 @@ ClusterSnapshot Settle(const Fault& fault, bool has_empty_server, std::mt19937* 
     const auto position = static_cast<long long>(1000 + 100 * at);
     Servers servers = {{"pg1", Primary(position)}, {"pg2", Standby(position)}, {"pg3", EmptyServer()}};
     if (at >= kFaultSecond) fault.apply(servers);
+    for (auto& [name, server] : servers)
+      if (server.Writable() && !server.activity) server.activity.emplace();
     double begin = at;
     for (auto& [name, host, port] : order) {
       DeliverSql(set, name, begin, 0.005, at < stalls_until[name] ? Failed(Answer::kTimeout) : servers.at(name));

@@ -13,7 +13,8 @@ TEST(Details, MissingRightsLeaveTheRestComplete) {
   answers[0] = Recorded("100|3|on||on|replica|0|NULL|t|NULL|f|1795379000|NULL|f");
   Samples samples;
   auto status = ShowDetails(answers, false, samples);
-  EXPECT_TRUE(absl::IsPermissionDenied(status));
+  EXPECT_TRUE(status.ok()) << status;
+  EXPECT_TRUE(ReadHealth(answers, false).lacks_pg_monitor);
   std::string page = RenderPage({&samples}, Format::kText);
   EXPECT_THAT(page, testing::HasSubstr("postgres_ha_max_connections 100"));
   EXPECT_THAT(page, testing::HasSubstr("postgres_ha_slot_active{slot=\"pg2\"} 1"));

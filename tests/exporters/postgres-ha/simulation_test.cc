@@ -5,6 +5,7 @@
 //   - The true duration of an outage lies within its bounds, and no outage is reported that clients did not have.
 //   - The reported leader is the real one, and no impossible failover is announced.
 //   - The status page is good only without a cause above a note, and a cause is an outage only while something fails.
+//   - Without Patroni, no text mentions it.
 //   - A member that only the exporter cannot reach is reported neither as hanging nor as missing.
 #include <gtest/gtest.h>
 
@@ -19,6 +20,7 @@
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
+#include "tests/exporters/postgres-ha/plain_texts.h"
 #include "tests/support/report.h"
 #include "tests/support/sanitizer.h"
 #include "tests/support/simulation_stride.h"
@@ -595,6 +597,10 @@ std::set<std::string> FaultsOf(const World& w) {
   Report last = course.Ask([&](const DataSet& d) { return Describe(d.Snapshot(NowAt(kTo))); });
   NameExceptions(last);
   const Grade next = last.next.grade;
+  if (!w.Sees(kPatroni))
+    if (const std::string text = course.Ask([](const DataSet& d) { return TextOnPatroni(d.Snapshot(NowAt(kTo))); });
+        !text.empty())
+      faults.insert("without Patroni: " + text);
   if (AnyMemberWrites(w.truth, kTo) && TakenOver(w.truth) == kNever && !CouldTakeOver(w.truth, kTo) &&
       next == Grade::kGood)
     faults.insert("who could not would take over");

@@ -11,6 +11,7 @@
 #include "exporters/postgres-ha/groups.h"
 #include "exporters/postgres-ha/page/page.h"
 #include "exporters/postgres-ha/verdict/diagnosis.h"
+#include "tests/exporters/postgres-ha/plain_texts.h"
 #include "tests/support/sanitizer.h"
 #include "tests/support/simulation_stride.h"
 #include "tests/support/times.h"
@@ -291,6 +292,9 @@ std::set<std::string> FaultsOf(const World& w) {
     const bool writes = site.Writes(), automatic = !writes && site.HasAutomaticFailover();
     if (automatic && since > kExpires) break;  // it would have
     const Headline line = site.set().postgres().Summary(now);
+    if (w.build == Build::kNoPatroni)
+      if (const std::string text = TextOnPatroni(site.set().Snapshot(now)); !text.empty())
+        faults.insert("without Patroni: " + text);
     if (line.split_brain) faults.insert("one leader is called two");
     if (writes && line.up == false) faults.insert("down, though clients write");
     if (!writes && line.up != false) faults.insert("an outage is not reported");

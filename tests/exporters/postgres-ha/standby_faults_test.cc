@@ -59,10 +59,12 @@ TEST(LowerLimits, ReplaceThePauseAndNameTheSetting) {
   for (std::size_t limit = 0; limit < kLimits.size(); ++limit) {
     DataSetOptions options = OneSite();
     options.sites[0].failover_time = std::chrono::seconds(60);
+    options.sites[0].demotes_old_leader = true;
     Cluster c(options);
     ++c.sql["pg1"].limits[limit];
     c.PauseReplay();
-    EXPECT_THAT(c.Causes(), ElementsAre("pg2 data_old PostgresReplicationLag"));
+    EXPECT_THAT(c.Causes(), ElementsAre("pg2 data_old PostgresNoFailoverCandidate",
+                                        "pg2 lower_limits PostgresNoFailoverCandidate"));
     const Report page = c.Page();
     EXPECT_THAT(RowOf(page.now, "Why"), HasSubstr(names[limit] + " is lower than on the leader"));
     EXPECT_THAT(RowOf(page.now, "Do now"), HasSubstr("Raise each of these settings"));
@@ -100,7 +102,8 @@ TEST(Divergence, ReplacesTheLag) {
       std::vector<Promotion>{{.ended_timeline = 1, .switch_position = 900, .unix_seconds = 0, .leader = "pg1"}};
   Deliver(c.set, EvidenceOf("patroni", kOnPremise, 0, 0, history));
   c.Play(20, [](long long) {});
-  EXPECT_THAT(c.Causes(), ElementsAre("pg2 diverged PostgresMemberDiverged"));
+  EXPECT_THAT(c.Causes(),
+              ElementsAre("pg2 diverged PostgresMemberDiverged", " no_candidate PostgresNoFailoverCandidate"));
   EXPECT_EQ(c.Page().tables.at(0).rows.at(1).at(1).text, "Replica, diverged from the leader");
 }
 
@@ -146,7 +149,8 @@ TEST(StuckStandby, StaysDivergedAcrossARestart) {
   c.Play(25, [](long long) {});
   Restart(c);
   c.Play(1, [](long long) {});
-  EXPECT_THAT(c.Causes(), ElementsAre("pg2 diverged PostgresMemberDiverged"));
+  EXPECT_THAT(c.Causes(),
+              ElementsAre("pg2 diverged PostgresMemberDiverged", " no_candidate PostgresNoFailoverCandidate"));
 }
 
 // pgc1 stops responding, while `upstream` streams to it under the application_name `name`.

@@ -37,8 +37,7 @@ TEST(PostgresReport, HealthyClusterIsReportedAsUp) {
   EXPECT_EQ(well.now.grade, Grade::kGood);
   EXPECT_EQ(well.now.title, "PostgreSQL cluster sentinel is up");
   EXPECT_EQ(well.now.lead, "pg1 is the leader and accepts writes.");
-  EXPECT_EQ(RowOf(well.next, "If site on-premise fails"),
-            "An operator must promote pgc1 on site cloud. Nothing would be lost.");
+  EXPECT_EQ(well.next.survival, Survival::kNotJudged);
   const auto& rows = well.tables[0].rows;
   ASSERT_EQ(rows.size(), 3u);
   EXPECT_EQ(rows[0][1].text, "Leader, writable");
@@ -47,9 +46,17 @@ TEST(PostgresReport, HealthyClusterIsReportedAsUp) {
   EXPECT_EQ(rows[2][0].text, "pgc1");
 }
 
+TEST(PostgresReport, NamesTheStandbyOnTheOtherSite) {
+  const PatroniLook list = PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1}});
+  const Report well = After(Primary(1000), Standby(1000), {EvidenceOf("patroni", kOnPremise, 19.9, 0, list)});
+  EXPECT_EQ(RowOf(well.next, "If site on-premise fails"),
+            "An operator must promote pgc1 on site cloud. Nothing would be lost.");
+}
+
 TEST(PostgresReport, CandidatesAreUnknownBeforeTheFirstResponse) {
   DataSetOptions options = TwoSites();
   for (auto& site : options.sites) site.members.clear();  // Patroni would name them
+  options.sites[0].patroni = {"http://10.0.0.1:8008"};
   const Report none = Describe(DataSet(options), NowAt(1));
   EXPECT_EQ(none.now.grade, Grade::kUnknown);
   EXPECT_EQ(none.next.title, "It is unknown whether it would survive the next failure");
@@ -243,7 +250,8 @@ TEST(PostgresReport, NeverAdvisesReplacingAServerWithOtherData) {
 TEST(PostgresReport, FrozenStandbyIsAWarning) {
   const Report frozen = After(Primary(1000), Failed(Answer::kTimeout));
   EXPECT_EQ(frozen.now.grade, Grade::kWarn);
-  EXPECT_EQ(RowOf(frozen.now, "Why"), "pg2: does not respond in time.");
+  EXPECT_EQ(RowOf(frozen.now, "Why"), "No standby is ready to be promoted.");
+  EXPECT_THAT(frozen.now.rows, testing::Contains(testing::Pair("Why", "pg2: does not respond in time.")));
   EXPECT_TRUE(frozen.tables[0].rows[1][1].bad);
 }
 

@@ -279,7 +279,7 @@ TEST(Takeover, ManualPromotionEndsTheCallForIt) {
 void ExpectFirstSiteToStayStopped(const Sites& sites) {
   EXPECT_THAT(sites.Causes(), Contains("former_leader_site on-premise"));
   EXPECT_THAT(sites.Causes(), testing::Each(Not(HasSubstr("etcd"))));
-  EXPECT_THAT(sites.Advice(), HasSubstr("Keep the former leader's Patroni and PostgreSQL stopped"));
+  EXPECT_THAT(sites.Advice(), HasSubstr("Keep the former leader's PostgreSQL and any failover manager there stopped"));
 }
 
 TEST(Takeover, FormerLeaderMustStayStoppedWhateverTheExporterRemembers) {

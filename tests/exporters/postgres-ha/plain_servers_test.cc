@@ -1,0 +1,199 @@
+// Tests a single server and a pair without Patroni.
+#include "tests/exporters/postgres-ha/plain_servers.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "tests/support/report.h"
+
+namespace plain_servers_test {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+using testing::Pair;
+
+constexpr char kNoCandidate[] = "PostgresNoFailoverCandidate";
+
+TEST(PlainPair, IsToldOfEachLossOfItsOnlyStandby) {
+  const std::map<std::string, std::function<void(PlainServers&)>> losses = {
+      {"stopped", [](auto& pair) { pair.servers["pg2"] = Failed(Answer::kRefused, true); }},
+      {"frozen", [](auto& pair) { pair.servers["pg2"] = Failed(Answer::kTimeout); }},
+      {"without power", [](auto& pair) { pair.servers["pg2"] = Failed(Answer::kNoHandshake); }},
+      {"disconnected", [](auto& pair) { pair.Disconnect("pg2"); }},
+      {"promoted", [](auto& pair) {
+         pair.servers["pg2"] = pair.servers["pg1"];
+         pair.servers["pg2"].start_unix_seconds += 1;
+         pair.servers["pg2"].timeline = 2;
+         pair.servers["pg1"] = Failed(Answer::kRefused);
+       }}};
+  for (auto& [name, lose] : losses) {
+    for (int variant = 0; variant < 4; ++variant) {
+      SCOPED_TRACE(name + ", variant " + std::to_string(variant));
+      PlainServers pair = PlainServers::Pair();
+      pair.has_pg_monitor = variant % 2 == 0;
+      if (variant >= 2) pair.options.sites[0].failover_time = std::chrono::seconds(60);
+      pair.Run(10);
+      EXPECT_EQ(pair.Candidates(), 1);
+      pair.senders().clear();
+      lose(pair);
+      for (const char* exporter : {"running", "restarted"}) {
+        pair.Run(15);
+        EXPECT_EQ(pair.Candidates(), 0) << exporter;
+        EXPECT_THAT(pair.Alerts(), Contains(kNoCandidate)) << exporter;
+        pair.RestartExporter();
+      }
+    }
+  }
+}
+
+TEST(PlainPair, StandbyThatOnlyTheExporterCannotReachIsNotLost) {
+  for (const Answer answer : {Answer::kNoHandshake, Answer::kRefused, Answer::kDenied}) {
+    PlainServers pair = PlainServers::Pair();
+    pair.Run(10);
+    pair.servers["pg2"] = Failed(answer);
+    pair.Run(30);
+    EXPECT_EQ(pair.Candidates(), std::nullopt);
+    EXPECT_THAT(pair.Alerts(), ElementsAre("PostgresStandbyMissing"));
+  }
+}
+
+TEST(PlainPair, DisconnectedStandbyThatLagsRaisesOneAlert) {
+  PlainServers pair = PlainServers::Pair();
+  pair.Run(10);
+  pair.Disconnect("pg2");
+  pair.senders().clear();
+  pair.servers["pg1"].position = PlainServers::kPosition + 1000;
+  pair.Run(30);
+  EXPECT_THAT(pair.Alerts(), ElementsAre(kNoCandidate));
+}
+
+TEST(PlainPair, OutageNamesTheStandbyForAManualFailover) {
+  PlainServers pair = PlainServers::Pair();
+  pair.Run(10);
+  pair.servers["pg1"] = Failed(Answer::kRefused);
+  pair.Disconnect("pg2");
+  pair.Run(20);
+  const Report page = pair.Page();
+  EXPECT_THAT(page.now.rows, Contains(Pair("Why", HasSubstr("pg2: no failover manager is configured"))));
+  EXPECT_THAT(pair.Alerts(), ElementsAre("PostgresNoLeader"));
+  EXPECT_EQ(page.next.survival, Survival::kNotJudged);
+}
+
+TEST(LonePrimary, IsToldOfTheLossOfItsUnlistedStandbyUntilThatIsForgotten) {
+  PlainServers primary({"pg1", "pg2"}, {"pg1"});
+  primary.options.forget_after = std::chrono::seconds(100);
+  primary.Run(10);
+  EXPECT_EQ(primary.Candidates(), 1);
+  primary.senders().clear();
+  primary.Run(60);
+  primary.RestartExporter();
+  primary.Run(30);
+  EXPECT_EQ(primary.Candidates(), 0);
+  EXPECT_THAT(primary.Alerts(), ElementsAre(kNoCandidate));
+  primary.Run(20);
+  EXPECT_EQ(primary.Candidates(), std::nullopt);
+  EXPECT_THAT(primary.Alerts(), IsEmpty());
+}
+
+TEST(LonePrimary, ExpectsNoStandbyIfOneMemberIsDeclared) {
+  PlainServers primary({"pg1", "pg2"}, {"pg1"});
+  primary.options.sites[0].expected_members = 1;
+  primary.Run(10);
+  primary.senders().clear();
+  primary.Run(10);
+  EXPECT_THAT(primary.Alerts(), IsEmpty());
+}
+
+TEST(LonePrimary, DoesNotMissAStandbyThatWasTakenOutOfTheConfiguration) {
+  PlainServers pair = PlainServers::Pair();
+  pair.Run(10);
+  pair.options.sites[0].members.resize(1);
+  pair.set->Configure(pair.options);
+  pair.Run(10);
+  pair.senders().clear();
+  pair.Run(10);
+  EXPECT_THAT(pair.Alerts(), IsEmpty());
+}
+
+// With pg_monitor, the query leaves such senders out.
+TEST(LonePrimary, DoesNotTakeAHiddenSenderForAStandby) {
+  PlainServers single = PlainServers::Single();
+  single.has_pg_monitor = false;
+  single.senders() = {{"pg_basebackup"}};
+  single.Run(10);
+  single.senders().clear();
+  single.Run(10);
+  EXPECT_THAT(single.Alerts(), IsEmpty());
+  EXPECT_THAT(RowOf(single.Page().now, "Note"), HasSubstr("without pg_monitor"));
+}
+
+TEST(LonePrimary, IsDownIfItRestartsAsAStandby) {
+  for (const bool streams : {true, false}) {
+    PlainServers single = PlainServers::Single();
+    single.Run(10);
+    single.servers["pg1"] = PlainServers::Pair().servers.at("pg2");
+    if (!streams) single.Disconnect("pg1");
+    single.Run(100);
+    single.RestartExporter();
+    single.Run(100);
+    EXPECT_THAT(single.Alerts(), ElementsAre("PostgresNoLeader"));
+    EXPECT_EQ(RowOf(single.Page().now, "Why"), "pg1: runs as a standby, so it accepts no writes.");
+  }
+}
+
+TEST(LoneStandby, IsAnOutageIfItHasNeverFollowedALeader) {
+  PlainServers standby({"pg1", "pg2"}, {"pg2"});
+  standby.Disconnect("pg2");
+  standby.Run(10);
+  EXPECT_THAT(standby.Alerts(), ElementsAre("PostgresNoLeader"));
+}
+
+TEST(LoneStandby, HasNoOutageOnceItHasFollowedALeader) {
+  for (const bool has_pg_monitor : {true, false}) {
+    PlainServers standby({"pg1", "pg2"}, {"pg2"});
+    standby.has_pg_monitor = has_pg_monitor;
+    const SqlLook healthy = std::exchange(standby.servers["pg2"], Failed(Answer::kStarting));
+    standby.Run(10);
+    standby.servers["pg2"] = healthy;
+    standby.Run(3);
+    EXPECT_EQ(standby.Page().now.grade, Grade::kGood);
+    EXPECT_FALSE(standby.set->postgres().open_outage());
+
+    standby.Disconnect("pg2");
+    standby.Run(30);
+    EXPECT_THAT(standby.Alerts(), ElementsAre("PostgresNeedsAttention"));
+    EXPECT_EQ(RowOf(standby.Page().now, "Why"), "pg2: it is not connected to its upstream server.");
+  }
+}
+
+TEST(FailedPoll, AdviceNamesTheKeyDatabaseIfTheErrorDoes) {
+  for (const auto& [error, names_key] : {std::pair("permission denied for database \"postgres\"", true),
+                                         {"database \"postgres\" does not exist", true},
+                                         {"role \"app\" does not exist", false}}) {
+    PlainServers single = PlainServers::Single();
+    single.servers["pg1"] = Failed(Answer::kDenied);
+    single.servers["pg1"].error = error;
+    single.Run(3);
+    EXPECT_EQ(RowOf(single.Page().now, "Do now").starts_with("Set the key database"), names_key) << error;
+  }
+}
+
+TEST(FailedPoll, ReplicaThatPatroniIsCreatingIsNotCalledStopped) {
+  PlainServers cluster = PlainServers::Pair();
+  cluster.Run(5);
+  cluster.servers["pg2"] = Failed(Answer::kRefused);
+  const PatroniLook list = PatroniList({{"pg1", "leader", "running", "10.0.0.1", "", 5432, 1},
+                                        {"pg2", "replica", "creating replica", "10.0.0.2", "", 5432, 1}});
+  Deliver(*cluster.set, EvidenceOf("patroni", kOnPremise, cluster.at, 0, list));
+  cluster.Run(3);
+  const Report page = cluster.Page();
+  EXPECT_THAT(page.now.rows, Contains(Pair("Why", HasSubstr("pg2: Patroni is copying"))));
+  EXPECT_THAT(page.tables.at(0).rows.at(1).at(1).text, Not(HasSubstr("firewall")));
+}
+
+}  // namespace plain_servers_test
