@@ -8,7 +8,7 @@
 
 namespace {
 
-constexpr char kWaits[] = "wait for a timeout on each query before they try another Pi-hole.";
+constexpr char kWaits[] = "wait for a timeout on each query that they send there.";
 constexpr char kAds[] = "get ads, trackers and malware.";
 constexpr char kNewAds[] = "may get new ads, trackers and malware.";
 constexpr char kUnaffected[] = "are not affected. Only statistics are missing.";
@@ -93,7 +93,8 @@ const PiholeCause kCauses[] = {
       "PiholeNobodyLooking", FaultLevel::kDefect, "PiholeNeedsAttention"},
      kMaybeUnaffected},
     {{"never_responded", "its DNS server has never responded to the exporter, although its API reports that it is up",
-      "Check that dns.listeningMode and dns.interface include this network, and that no firewall blocks port 53.",
+      "Check that dns.listeningMode and dns.interface include this network, and that no firewall blocks port 53. If "
+      "this address is a reverse proxy, give the Pi-hole's own one as dns in a configuration file.",
       "PiholeNobodyLooking", FaultLevel::kDefect, "PiholeNeedsAttention"},
      kMaybeUnaffected},
     {{"refuses_exporter", "it refuses the exporter's queries, but may serve other clients",

@@ -83,7 +83,7 @@ std::vector<CoverageGap> CoverageGapsOf(const Piholes& piholes) {
   std::vector<CoverageGap> gaps;
   for (auto& pihole : options.piholes)
     if (pihole.api.url.empty())
-      gaps.push_back({"Without the API, the age of the lists and the differences between Pi-holes are unknown.",
+      gaps.push_back({"Without the API, the statistics, the settings and the age of the lists are unknown.",
                       {"api: {url: " + Quoted("http://" + Bracketed(pihole.dns.host)) + R"(, password: "${PIHOLE_PASSWORD}"})"},
                       {"piholes", pihole.name}});
   if (options.piholes.size() > 1 && options.routes.empty())

@@ -379,6 +379,9 @@ const Cause kShortBacklog{
 
 const Cause kFewerReplicas{"fewer_replicas", "it has fewer replicas than expected.replicas", "", kReplicaMissing,
                            FaultLevel::kDefect};
+const Cause kNoReplicaLeft{"no_replica_left", "it has no replica left, so new writes reach no other server",
+                           "Bring a replica back before any work on this server.", kReplicaMissing,
+                           FaultLevel::kDefect};
 const Cause kUnlistedReplica{"unlisted_replica", "it follows the master, but no Sentinel lists it", "",
                              kReplicaListWrong, FaultLevel::kDefect};
 const Cause kFewerSentinels{"fewer_sentinels", "it has fewer Sentinels than expected.sentinels", "",
@@ -476,7 +479,7 @@ const Cause kIntended{"intended", "is intended", "", kNeedsAttention, FaultLevel
 
 std::vector<IncidentKind> IncidentKinds() {
   return {
-      {"restart", " was restarted, without a failover"},
+      {"restart", " was restarted, and stayed the master"},
       {"failover_not_elected", " was not failed over: the Sentinels elected no leader", "RedisFailoverAborted"},
       {"failover_no_good_replica", " was not failed over: no replica could be promoted", "RedisFailoverAborted"},
       {"failover_replica_timeout", " was not failed over: the chosen replica was not promoted in time",

@@ -31,6 +31,8 @@ extern const Cause kRespondsSlowly, kTooManyClients, kForeignServer, kNodeUnresp
     kWritableReplica, kListedTwice, kStaleEntry, kReplicaRejected, kRepeatedFullCopies, kWritesToReplica;
 // Data has vanished. See durability.h.
 extern const Cause kLostData, kUndeclaredLoss, kFlushed, kEvicted;
+// A master without Sentinel has lost all its replicas.
+extern const Cause kNoReplicaLeft;
 // Only the exporter's path to a replica fails.
 extern const Cause kReplicaUnreached;
 // A replica rejects the exporter, and apparently the Sentinels too.

@@ -15,7 +15,7 @@ namespace {
 
 // What holds for all deployments.
 struct Common {
-  Duration look_interval{}, forget_after{};
+  Duration look_interval{}, forget_after{}, forget_last_replica_after{};
   double rto_seconds = 0, rpo_seconds = 0;
   bool has_rto = false;
   RedisObjectives objectives;
@@ -302,6 +302,8 @@ Common ReadCommon(Fields& fields) {
   c.rpo_seconds = Seconds(objectives.Time("rpo", 300s, 0s, 24h));
   c.objectives = ReadObjectives(objectives);
   c.forget_after = fields.Time("forget_after", 10min, 1s, 24h * 365);
+  // The alert on a pair's lost replica ends when that is forgotten, and must last until an operator has seen it.
+  c.forget_last_replica_after = fields.Has("forget_after") ? c.forget_after : 24h;
   return c;
 }
 
@@ -326,6 +328,7 @@ absl::StatusOr<std::vector<DeploymentConfig>> ReadDeployments(Fields& fields) {
   for (auto& o : all) {
     o.look_interval = common.look_interval;
     o.forget_after = common.forget_after;
+    o.forget_last_replica_after = common.forget_last_replica_after;
     o.rto_objective_seconds = common.rto_seconds;
     o.rto_follows_sentinels = !common.has_rto;
     o.rpo_objective_seconds = common.rpo_seconds;

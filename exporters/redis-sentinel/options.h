@@ -49,6 +49,7 @@ struct DeploymentOptions {
   std::vector<Site> sites;
   Duration look_interval{}, look_deadline{};          // The normal poll interval of a node, and the timeout of a poll.
   Duration forget_after{};                            // How long a node is polled after the Sentinels last listed it.
+  Duration forget_last_replica_after{};               // The same without Sentinel, while the master has no other one.
   int expected_sentinels = 0, expected_replicas = 0;  // 0 if not configured.
   int min_replicas_to_write = 0;                      // As stated in the configuration, or 0.
   Duration sync_delay = std::chrono::seconds(5);      // repl-diskless-sync-delay as stated, or Redis' default.

@@ -65,9 +65,10 @@ class DnsChecklist {
   DnsChecklist(const PiholesSnapshot& snapshot, const FailedSet& gone) : snapshot_(snapshot), gone_(gone) {}
 
   void Fill(Checklist& list) {
-    list.Assume(snapshot_.routes.empty()
-                    ? "Clients are configured with all Pi-holes: no shared address is listed under routes."
-                    : "Clients use only the addresses under routes.");
+    if (!snapshot_.routes.empty())
+      list.Assume("Clients use only the addresses under routes.");
+    else if (snapshot_.piholes.size() > 1)
+      list.Assume("Clients are configured with all Pi-holes: no shared address is listed under routes.");
     const bool loses_pihole = std::ranges::any_of(snapshot_.piholes, [&](auto& each) { return gone_.Has(each.name); });
     if (gone_.whole_machine || loses_pihole)
       list.AssumeInGeneral("Clients do not need a DHCP server there until it returns.");
@@ -147,6 +148,8 @@ class DnsChecklist {
       return list.Failed("pihole_remains",
                          "The address would lead to " + only->name + ", which would not resolve and block.",
                          only->polled);
+    if (snapshot_.piholes.size() == 1 && gone_.Has(snapshot_.piholes.at(0).name))
+      return list.Failed("pihole_remains", "It is the only Pi-hole.", std::nullopt);
     if (healthy.empty() && uncertain.empty())
       return list.Failed("pihole_remains", "No other Pi-hole resolves and blocks.", std::nullopt);
     if (healthy.empty())

@@ -15,6 +15,7 @@ constexpr std::size_t kMaxCardRows = 6;
 SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const PiholesSnapshot& snapshot) {
   const std::vector<std::string> filtering = snapshot.Filtering();
   if (filtering.empty()) return {};
+  if (snapshot.piholes.size() == 1) return {};  // No redundancy is intended, so its absence is not a warning.
   CardRows rows;
   const bool many = filtering.size() > kMaxCardRows;
   After worst = After::kWorks;
@@ -68,7 +69,7 @@ Report StatusReport(const PiholesSnapshot& snapshot) {
   Report report{HeadlineCard(snapshot),
                 {},
                 {{"Pi-holes", {"Name", "State", "API"}, {}, ""}},
-                {snapshot.all.Day("All Pi-holes", snapshot.now)},
+                {snapshot.all.Day(snapshot.piholes.size() == 1 ? "DNS" : "All Pi-holes", snapshot.now)},
                 NewestFirst(Events(snapshot))};
   for (auto& pihole : snapshot.piholes) {
     report.tables.at(0).rows.push_back(PiholeRow(pihole, snapshot.now));

@@ -47,7 +47,8 @@ ServiceOptions OfRoute(const PiholesOptions& all, const std::string& name) {
   return route;
 }
 ServiceOptions OfAll(const PiholesOptions& all) {
-  ServiceOptions any = ToServiceOptions(all, "all", "filtered DNS from any Pi-hole", "PiholesDown");
+  const char* essence = all.piholes.size() == 1 ? "filtered DNS" : "filtered DNS from any Pi-hole";
+  ServiceOptions any = ToServiceOptions(all, "all", essence, "PiholesDown");
   // Each Pi-hole has its own ticket, and each route its own page.
   if (all.routes.empty()) any.downtime_causes = {.often = &kDnsOftenDown};
   return any;

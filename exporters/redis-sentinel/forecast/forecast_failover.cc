@@ -540,7 +540,8 @@ std::string RenamedCommandsText(const QuorumState& quorum) {
 
 void CheckMasterFailure(const Scenario& scenario, Checklist& list) {
   if (scenario.set.options.standalone())
-    return FailWithoutFailover(scenario, "automatic_failover", "this deployment has no Sentinel", list);
+    return FailWithoutFailover(scenario, "automatic_failover", "nothing replaces the master automatically", list,
+                               "Writes would fail");
   if (!CheckQuorum(scenario, list) || scenario.set.nodes.Answer(scenario.set.nodes.announced) == nullptr) return;
   const NodeNames candidates = CheckCandidates(scenario, list);
   if (candidates.empty()) return;

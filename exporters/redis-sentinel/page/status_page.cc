@@ -187,6 +187,7 @@ std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& f
   if (set.removed) return "clients cannot find it through the Sentinels";
   if (faults.at(0).cause == &kFailsOften || faults.at(0).cause == &kRouteFailsOften) return faults.at(0).cause->is;
   if (server.empty()) return "no failover is possible";
+  if (std::ranges::count(faults, &kNoReplicaLeft, &Found::cause) > 0) return "no replica is left";
   const bool is_only = std::ranges::count(faults, server, &Found::who) == std::ssize(faults);
   return is_only ? "one node needs attention" : "some nodes need attention";
 }
@@ -241,7 +242,6 @@ ReportCard NowCard(const SetSnapshot& set, const std::string& sentinel_errors) {
   if (!is_up || route)
     for (auto& found : recent) card.rows.emplace_back("Also", InWords(set, found) + ".");
   if (std::max(WorstLevel(causes), WorstLevel(recent)) == FaultLevel::kOutage) card.grade = Grade::kDown;
-  if (set.options.standalone()) card.lead += " There is no automatic failover.";
   if (const std::string change = set.service.RecentChange(set.nodes.now); !change.empty())
     card.rows.emplace_back("Last change", change);
   return card;
@@ -376,7 +376,7 @@ std::vector<Story> EventsOf(const SetSnapshot& set) {
 Report DescribeMaster(const SetSnapshot& set, const std::string& sentinel_errors) {
   std::vector<Forecast> forecasts = ForecastsOf(set);
   ReportTable table{set.options.standalone() ? "Nodes" : "Nodes and Sentinels",
-                    {"Name", "State", "Lag", "Failover candidate"},
+                    {"Name", "State", "Lag", set.options.standalone() ? "Can be promoted" : "Failover candidate"},
                     {},
                     ""};
   for (auto& name : set.node_names) table.rows.push_back(RowOf(set, name));

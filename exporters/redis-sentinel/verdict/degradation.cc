@@ -69,11 +69,24 @@ std::vector<const Cause*> FaultsOfNode(const SetSnapshot& set, const std::string
   return causes;
 }
 
+// With Sentinel, this is an obstacle to the failover instead.
+bool HasLostAllReplicas(const SetSnapshot& set) {
+  const Info* master = set.nodes.Answer(set.nodes.announced);
+  if (!set.options.standalone() || master == nullptr || master->connected_replicas != 0) return false;
+  const std::vector<std::string> members = MemberNodes(set);
+  const auto is_connected = [&](const std::string& name) {
+    const Info* info = set.nodes.Answer(name);
+    return info != nullptr && info->link_up == true;
+  };
+  return members.size() > 1 && std::ranges::none_of(members, is_connected);
+}
+
 void AddMissingServers(const SetSnapshot& set, std::vector<Found>& faults) {
   const std::string& master = set.nodes.announced;
   const int expected_sentinels = set.options.expected_sentinels;
   if (set.options.redis_nodes && std::ssize(MemberNodes(set)) <= set.options.expected_replicas)
     faults.push_back({&kFewerReplicas, master});
+  if (HasLostAllReplicas(set)) faults.push_back({&kNoReplicaLeft, master});
   if (set.views.empty() || !set.quorum) return;
   for (auto& replica : UnknownReplicas(set)) faults.push_back({&kUnlistedReplica, replica});
   if (std::ssize(set.expected_sentinels) < expected_sentinels) faults.push_back({&kFewerSentinels, master});

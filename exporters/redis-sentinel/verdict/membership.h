@@ -49,10 +49,11 @@ class NodeRegistry {
 
  private:
   WatchedNode& Add(const std::string& name);
+  bool IsForgotten(const WatchedNode& node, const std::string& master, Instant now) const;
   void CountRejections(const NodeLook& look, Standing standing, Instant at, WatchedNode& node);
   void TraceLineage(const Info& info, Standing standing, Instant at, Lineage& lineage);
 
-  Duration stale_after_{}, slow_after_{}, forget_after_{};
+  Duration stale_after_{}, slow_after_{}, forget_after_{}, forget_last_replica_after_{};
   double canary_writes_per_second_ = 0;
   AcceptedWork work_;
   bool has_sentinels_ = false;

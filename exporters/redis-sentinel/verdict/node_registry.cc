@@ -69,6 +69,7 @@ void NodeRegistry::Configure(const DeploymentOptions& options) {
   stale_after_ = HoldsFor(options.look_interval, options.look_deadline);
   slow_after_ = options.look_deadline / 4;
   forget_after_ = options.forget_after;
+  forget_last_replica_after_ = options.forget_last_replica_after;
   has_sentinels_ = !options.standalone();
   // The canary increments its key, and renews its expiry.
   canary_writes_per_second_ = options.canary.interval > Duration::zero() ? 2 / Seconds(options.canary.interval) : 0;
@@ -95,10 +96,18 @@ void NodeRegistry::MarkReplaced(const std::set<std::string>& expected) {
   for (auto& [name, node] : nodes_) node.was_replaced = !expected.contains(name) && node.info() == nullptr;
 }
 
+bool NodeRegistry::IsForgotten(const WatchedNode& node, const std::string& master, Instant now) const {
+  const Info* of_master = Of(master).info();
+  const bool has_other_replica = of_master != nullptr && of_master->connected_replicas > 0;
+  const bool was_detached = node.info() != nullptr && node.info()->link_up != false;
+  const bool is_missed = !has_sentinels_ && !has_other_replica && !was_detached;
+  return now - node.listed > std::max(forget_after_, is_missed ? forget_last_replica_after_ : Duration());
+}
+
 std::vector<std::string> NodeRegistry::DropUnlisted(const std::string& master, Instant now) {
   std::vector<std::string> dropped;
   for (auto& [name, node] : nodes_)
-    if (name != master && (node.was_replaced || now - node.listed > forget_after_)) dropped.push_back(name);
+    if (name != master && (node.was_replaced || IsForgotten(node, master, now))) dropped.push_back(name);
   for (auto& name : dropped) nodes_.erase(name);
   return dropped;
 }
@@ -106,7 +115,7 @@ std::vector<std::string> NodeRegistry::DropUnlisted(const std::string& master, I
 std::set<std::string> NodeRegistry::Names(const std::string& master, Instant now) const {
   std::set<std::string> names;
   for (auto& [name, node] : nodes_)
-    if (name == master || now - node.listed <= forget_after_) names.insert(name);
+    if (name == master || !IsForgotten(node, master, now)) names.insert(name);
   return names;
 }
 

@@ -4,6 +4,7 @@
 
 #include "tests/exporters/pihole/replay.h"
 #include "tests/support/report.h"
+#include "tests/support/report_words.h"
 
 namespace status_page_test {
 
@@ -36,6 +37,16 @@ TEST(PiholesReport, ReportsThatAllAreHealthy) {
   EXPECT_EQ(well.strips[0].words, "no outage");
 }
 
+TEST(PiholesReport, OnePiholeIsCompleteAndNoTextSpeaksOfOthers) {
+  const Report well = Scene({}, ApiState::kOk, {"a"}).Seen();
+  EXPECT_EQ(well.now.grade, Grade::kGood);
+  EXPECT_EQ(well.next.title, "");
+  EXPECT_EQ(well.forecasts.at(0).after, After::kDown);
+  const Outcomes silent = {{"resolve", kTimeout}, {"blocked", kTimeout}, {"uncached", kTimeout}};
+  for (const Report& report : {well, Scene(silent, ApiState::kTimeout, {"a"}).Seen()})
+    EXPECT_THAT(WordsOf(report), testing::Not(testing::ContainsRegex("ll Pi-holes|(other|any) Pi-hole|wo or more")));
+}
+
 // The page must give the reason for every Pi-hole that is down.
 TEST(PiholesReport, ReportsWhyOneIsDown) {
   const Scene scene({{"uncached", kTimeout}}, ApiState::kOk);
@@ -54,7 +65,7 @@ TEST(PiholesReport, GivesAdviceForEachCause) {
   for (double at : {15.2, 16.2, 17.2}) Feed(scene.piholes, Dns(at, "b", {{"uncached", kTimeout}}));
   const ReportCard now = scene.Seen().now;
   EXPECT_EQ(now.title, "DNS is up, but a and b are not healthy");
-  EXPECT_EQ(now.lead, "Clients of a wait for a timeout on each query before they try another Pi-hole.");
+  EXPECT_EQ(now.lead, "Clients of a wait for a timeout on each query that they send there.");
   EXPECT_NE(RowOf(now, "Do now on a"), "");
   EXPECT_EQ(now.runbook, "PiholesDown") << "as the pager says";
   EXPECT_EQ(RowOf(now, "Do now on b"), "Check the upstream, or configure another one.");

@@ -7,6 +7,7 @@
 #include "exporters/redis-sentinel/eyes/sentinel_eye.h"
 #include "tests/exporters/redis-sentinel/deployed.h"
 #include "tests/support/report.h"
+#include "tests/support/report_words.h"
 
 namespace standalone_test {
 
@@ -33,6 +34,13 @@ struct Servers : Replay {
 Info MasterOf(const std::string& replica) {
   Info info = MasterInfo();
   info.replicas = {{Address(replica), 1000, 0}};
+  info.connected_replicas = 1;
+  return info;
+}
+
+Info WithoutReplicas() {
+  Info info = MasterInfo();
+  info.connected_replicas = 0;
   return info;
 }
 
@@ -49,13 +57,65 @@ TEST(Standalone, SingleServerIsHealthyWithoutFailover) {
   EXPECT_EQ(servers.Up(), 1);
   const Report page = servers.Status();
   EXPECT_EQ(page.now.grade, Grade::kGood);
-  EXPECT_THAT(page.now.lead, HasSubstr("no automatic failover"));
   EXPECT_EQ(page.next.title, "");
   EXPECT_EQ(page.forecasts.at(0).after, After::kDown);
   // These two series would raise permanent alerts.
   EXPECT_TRUE(std::isnan(Possible(servers.deployment, servers.end)));
   EXPECT_TRUE(std::isnan(
       ValueOf(servers.deployment, servers.end, R"(redis_sentinel_answering_sentinels{deployment="sessions"})")));
+}
+
+TEST(Standalone, NoTextSpeaksOfSentinelsOrFailovers) {
+  Servers servers({k1});
+  const std::vector<std::map<std::string, Info>> course = {{{k1, WithoutReplicas()}},
+                                                           {},
+                                                           {{k1, MasterInfo(1000, "a", "restarted")}},
+                                                           {{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}},
+                                                           {{k1, WithoutReplicas()}},
+                                                           {{k2, ReplicaOf(k1)}}};
+  for (auto& running : course) {
+    servers.Run(running);
+    EXPECT_THAT(WordsOf(servers.Status()), testing::Not(testing::ContainsRegex("Sentinel|[Ff]ail ?over")));
+  }
+}
+
+// A pair with the default configuration, whose replica is found through the master.
+struct Pair : Servers {
+  Pair() : Servers({k1}) {
+    DeploymentOptions options = deployment.options();
+    options.forget_last_replica_after = std::chrono::hours(24);
+    deployment.Configure(options);
+    Run({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}});
+  }
+  const ReportCard& After(double seconds, const std::map<std::string, Info>& running) {
+    Run(running);
+    end += seconds;
+    Run(running);
+    return card = Status().now;
+  }
+  ReportCard card;
+};
+
+TEST(Standalone, PairThatLosesItsOnlyReplicaIsToldSoForADay) {
+  Pair pair;
+  EXPECT_EQ(pair.Status().now.grade, Grade::kGood);
+  for (const double seconds : {0, 3600, 72000}) {
+    EXPECT_EQ(pair.After(seconds, {{k1, WithoutReplicas()}}).title, "Redis mymaster is up, but no replica is left");
+    EXPECT_EQ(pair.Value("redis_sentinel_known_replicas", kName), 1);
+  }
+  EXPECT_EQ(pair.After(14400, {{k1, WithoutReplicas()}}).grade, Grade::kGood);
+}
+
+TEST(Standalone, ReplicaThatWasDetachedOrIsNotTheLastIsForgottenSoon) {
+  Pair detached;
+  EXPECT_EQ(detached.After(700, {{k1, WithoutReplicas()}, {k2, Promoted()}}).grade, Grade::kGood);
+
+  Pair three;
+  Info master = MasterOf(k2);
+  master.replicas->push_back({Address(k3), 1000, 0});
+  three.Run({{k1, master}, {k2, ReplicaOf(k1)}, {k3, ReplicaOf(k1)}});
+  EXPECT_THAT(three.After(0, {{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}}).title, HasSubstr("one node needs attention"));
+  EXPECT_EQ(three.After(700, {{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}}).grade, Grade::kGood);
 }
 
 TEST(Standalone, MeasuresOutagesIncludingOneAtTheStart) {
