@@ -41,6 +41,7 @@ HttpResponse DiscoveryResponse(const ProbeSet& probes, const HttpRequest& reques
 HttpResponse ProbeResponse(ProbeSet& probes, const HttpRequest& request, bool discovering, const Deadline& deadline) {
   const std::string target = QueryParameter(request.query, "target");
   if (target.empty()) return ErrorResponse(400, "use /probe?target=NAME: /discovery lists the targets");
+  if (target.starts_with(kUsualPortOnly)) return ErrorResponse(404, "unknown target: /discovery lists the targets");
   auto page = probes.Probe(target, deadline);
   if (page.ok()) return PageResponse(*page);
   const std::string reason(page.status().message());

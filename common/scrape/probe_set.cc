@@ -104,6 +104,7 @@ absl::StatusOr<ProbeSet::SharedPage> ProbeSet::Probe(const std::string& name, co
 std::optional<std::string> ProbeSet::DiscoveryJson(const std::string& address, bool tls) const {
   JsonArray groups;
   for (auto& [name, entry] : entries_.With([](Entries& entries) { return entries; })) {
+    if (name.starts_with(kUsualPortOnly)) continue;
     JsonObject labels = {{"__metrics_path__", "/probe"}, {"__param_target", name}, {"instance", name}};
     if (tls) labels.emplace_back("__scheme__", "https");
     for (auto& [label, value] : entry.labels)

@@ -10,6 +10,9 @@
 #include "common/scrape/probe_page.h"
 #include "common/scrape/scrape.h"
 
+// Begins the name of a target that only a drop-in serves, on the usual exporter's port. /discovery and /probe lack it.
+inline constexpr std::string_view kUsualPortOnly = "usual port: ";
+
 // The targets of /probe and /discovery. A probe runs in the thread of its request, so it costs nothing until it is
 // scraped and cannot delay a poll. Thread-safe.
 class ProbeSet {

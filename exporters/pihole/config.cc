@@ -87,6 +87,7 @@ ApiOptions ReadApi(Fields fields) {
   api.tls = ReadTls(fields.Map("tls"));
   api.timeout = fields.Time("timeout", 2s, 50ms, 30s);
   api.top_lists = fields.Bool("top_lists", false);
+  api.drop_in = fields.Bool("drop_in", false);
   return api;
 }
 

@@ -33,6 +33,7 @@ struct ApiOptions {
   TlsOptions tls;                       // its CA is Pi-hole's own
   Duration timeout{};                   // of one request
   bool top_lists = false;               // Whether to read the top domains and clients, which are personal data.
+  bool drop_in = false;                 // They are also read for the port of eko/pihole-exporter, and shown only there.
   bool operator==(const ApiOptions&) const = default;
 };
 

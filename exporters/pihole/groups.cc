@@ -4,6 +4,7 @@
 #include "common/app/installation.h"
 #include "common/endpoint/cidr.h"
 #include "common/endpoint/host_port.h"
+#include "common/scrape/probe_set.h"
 #include "common/scrape/wiring.h"
 #include "exporters/pihole/config.h"
 #include "exporters/pihole/eyes/api_eye.h"
@@ -73,7 +74,10 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board) {
   for (auto& pihole : board->With([](const Piholes& p) { return p.options().piholes; })) {
     if (pihole.api.mode == ApiMode::kOff) continue;
     probes.push_back({pihole.name, pihole.labels});
-    probes.back().Make<PiholeProber>(board, pihole.name, pihole.api.url);
+    probes.back().Make<PiholeProber>(board, pihole.name, HostOfUrl(pihole.api.url), pihole.api.top_lists);
+    if (!pihole.api.drop_in) continue;
+    probes.push_back({std::string(kUsualPortOnly) + pihole.name});
+    probes.back().Make<PiholeProber>(board, pihole.name, pihole.name, /*shows_top_lists=*/true);
   }
   return probes;
 }

@@ -250,12 +250,13 @@ const Cause kSnapshotFailed{"rdb",
                             "RedisRdbFailing",
                             FaultLevel::kOutage,
                             kNoMaster};
-const Cause kClusterDown{"cluster",
-                         "it is in cluster mode and rejects commands with CLUSTERDOWN",
-                         "Run CLUSTER INFO there, and find out why it is in cluster mode.",
-                         kWritesRefused,
-                         FaultLevel::kOutage,
-                         kNoMaster};
+const Cause kClusterDown{
+    "cluster",
+    "it is in cluster mode and rejects commands with CLUSTERDOWN",
+    "Run CLUSTER INFO there. If it belongs to no Redis Cluster, find out why it is in cluster mode.",
+    kWritesRefused,
+    FaultLevel::kOutage,
+    kNoMaster};
 const Cause kCanaryFails{"canary",
                          "it responds, but the canary's writes fail",
                          "Read the log of the node.",

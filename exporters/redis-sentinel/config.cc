@@ -71,6 +71,14 @@ void ReadServers(Fields& fields, DeploymentConfig& o) {
     if (fields.Has(key)) fields.Error(key, "cannot be combined with 'servers', which is for Redis without Sentinel");
 }
 
+void ReadDropIn(Fields& fields, DeploymentConfig& o) {
+  if (!fields.Has("drop_in")) return;
+  o.drop_in_timeout = fields.Map("drop_in").Time("timeout", 15s, 1ms, 1h);
+  if (o.servers.size() != 1) return fields.Error("drop_in", "needs exactly one address in 'servers'");
+  o.drop_in_server = o.servers.front();
+  o.sentinel = o.node;
+}
+
 void ReadAddressMap(Fields& fields, AddressMap& map) {
   std::set<std::string> given;
   for (Fields& item : fields.Maps("address_map")) {
@@ -251,6 +259,7 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   o.node.stream.tls = ReadOptionalTls(fields, "redis_tls");
   ReadMasterAuth(fields, o);
   ReadServers(fields, o);
+  ReadDropIn(fields, o);
   o.redis_nodes = fields.Bool("redis_nodes", true);
   bool all_tls = !o.sentinels.empty() && std::all_of(o.sentinels.begin(), o.sentinels.end(),
                                                      [](auto& seed) { return seed.tls; });

@@ -21,6 +21,7 @@ struct DeploymentConfig : DeploymentOptions {
   std::optional<ApplicationOptions> application;
   std::set<WatchedKey> keys;
   TargetLabels labels;
+  Duration drop_in_timeout{};  // Of a request for the series of drop_in_server.
 };
 
 // What a deployment dials the nodes of a master with.

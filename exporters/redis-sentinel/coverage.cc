@@ -41,6 +41,8 @@ std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const Depl
   const DeploymentSnapshot snapshot = deployment.Snapshot(Now::Read());
   const CoverageGap::Entry entry{"deployments", options.name};
   std::vector<CoverageGap> gaps;
+  // These keys do not fit a drop-in's server that is a Sentinel.
+  if (options.drop_in_server && !deployment.options().standalone()) return gaps;
   if (!options.standalone() && options.routes.empty())
     gaps.push_back({"If clients connect through a proxy or a Kubernetes Service, its failure is not noticed.",
                     RouteLines(options, snapshot), entry});

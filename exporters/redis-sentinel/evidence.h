@@ -31,6 +31,7 @@ struct NodeLook {
   std::optional<NodeSettings> settings = {};  // Read every kSettingsInterval, if at all.
   bool has_several_addresses = false;         // The name that was dialled, see Lookup.
   std::optional<RejectedCalls> rejected = {}; // Read every kSettingsInterval on a master that has denied any command.
+  bool is_sentinel = false;                   // Then the poll has failed.
 };
 constexpr Duration kSettingsInterval = std::chrono::seconds(5);
 
@@ -65,6 +66,7 @@ struct SentinelLook {
   std::vector<std::string> monitored = {};  // names of all masters
   std::vector<std::string> asked = {};      // and of those that the exporter watches
   SentinelRights peer_rights = {};          // Whether the other Sentinels may ask it for its vote.
+  bool is_node = false;                     // Then the poll has failed.
 };
 
 // What a Sentinel announced. It was said between the evidence's begin (the last ping that was

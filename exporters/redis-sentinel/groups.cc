@@ -101,7 +101,8 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   AddLabelled(targets, o, kNodeTarget, "node", name)
       .Make<NodeEye>(board, name, connection, o.look_interval, o.look_deadline,
                      o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
-                     /*counts_flushes=*/DeclaredDurability(o.persistence) == Durability::kDeclared);
+                     /*counts_flushes=*/DeclaredDurability(o.persistence) == Durability::kDeclared,
+                     /*is_drop_in=*/o.drop_in_server.has_value());
   AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, connection);
   if (o.application)
     AddClient(targets, o, kApplicationTarget, name).Make<ApplicationEye>(board, master, name, connection.stream, *o.application);
@@ -130,8 +131,15 @@ void AddNames(const BoardPointer& board, const DeploymentConfig& o, const Deploy
       AddNameTarget(targets, "redis_name", o.name, o.look_deadline, board, server, At(o.node, server), IdentifyRedis);
 }
 
-std::vector<Target> TargetsOf(const BoardPointer& board, const DeploymentConfig& o) {
+// The verdict knows whether the server of a drop-in is a node or a Sentinel.
+DeploymentConfig InForce(DeploymentConfig configured, const Deployment& d) {
+  static_cast<DeploymentOptions&>(configured) = d.options();
+  return configured;
+}
+
+std::vector<Target> TargetsOf(const BoardPointer& board, const DeploymentConfig& configured) {
   return board->With([&](const Deployment& d) {
+    const DeploymentConfig o = InForce(configured, d);
     std::vector<Target> targets;
     for (auto& name : d.sentinels()) AddSentinel(board, o, d, name, targets);
     AddNames(board, o, d, targets);
@@ -145,18 +153,27 @@ std::vector<Target> TargetsOf(const BoardPointer& board, const DeploymentConfig&
 }
 
 // A Sentinel has no label master_name, because it may monitor several masters and its series have that label.
-std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentConfig& o) {
+std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentConfig& configured) {
+  const DeploymentConfig o = board->With([&](const Deployment& d) { return InForce(configured, d); });
+  const std::string drop_in_server = o.drop_in_server ? ToText(*o.drop_in_server) : "";
   std::vector<ProbeTarget> probes;
   auto add = [&](ServerType type, const std::string& name, const std::string& master_name,
                  const RedisConnectionOptions& connection) {
-    probes.push_back({o.name + "/" + name,
+    const bool is_drop_in = o.drop_in_server && name == drop_in_server;
+    if (is_drop_in && !probes.empty()) return;  // It is added first.
+    probes.push_back({ProbeName(o.name, name),
                       {{"server_type", type == ServerType::kNode ? "node" : "sentinel"},
                        {"master_name", master_name},
                        {"target_site", std::string(SiteOf(o.sites, name))}}});
     probes.back().labels.insert(probes.back().labels.end(), o.labels.begin(), o.labels.end());
     probes.back().Make<ServerProber>(board, name, connection, o.look_deadline,
-                                     type == ServerType::kNode ? o.keys : std::set<WatchedKey>());
+                                     type == ServerType::kNode ? o.keys : std::set<WatchedKey>(),
+                                     is_drop_in ? std::optional(o.drop_in_timeout) : std::nullopt);
   };
+  // It is a target whatever is discovered, even if its name stands for several servers.
+  if (o.drop_in_server)
+    add(o.standalone() ? ServerType::kNode : ServerType::kSentinel, drop_in_server, o.standalone() ? o.prefix + o.name : "",
+        At(o.node, *o.drop_in_server));
   board->With([&](const Deployment& d) {
     std::set<std::string> sentinels;
     std::map<std::string, std::string> master_of_node;
@@ -182,6 +199,8 @@ BoardPointer MakeBoard(const DeploymentConfig& options) {
 }
 
 }  // namespace
+
+std::string ProbeName(const std::string& deployment, const std::string& server) { return deployment + "/" + server; }
 
 absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
                                                    const std::vector<Group>& running) {

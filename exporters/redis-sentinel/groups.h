@@ -14,6 +14,9 @@ struct DeploymentConfig;
 absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
                                                    const std::vector<Group>& running);
 
+// The name of a server's target in /discovery.
+std::string ProbeName(const std::string& deployment, const std::string& server);
+
 std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const DeploymentConfig& options);
 // The entries of `sites` that have no server, and the servers that are at no site.
 std::vector<Unmatched> UnmatchedSitesOf(const Deployment& deployment);

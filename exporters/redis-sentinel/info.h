@@ -110,6 +110,7 @@ struct Info {
   std::map<std::string, long long> unfamiliar_errors;
   long long busy_errors_total = 0;  // Replies while a script or a module command blocked it.
   Yes cluster_enabled;
+  Yes cluster_ok;  // From CLUSTER INFO, which only a drop-in sends.
   // Keyspace: databases that hold keys. Absent if not asked for, or if one cannot be read: no
   // database must look empty that is not.
   std::optional<std::vector<Database>> databases;

@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "exporters/redis-sentinel/groups.h"
+#include "exporters/redis-sentinel/usual_exporter.h"
 
 namespace {
 
@@ -25,6 +26,6 @@ int main(int argc, char** argv) {
                 {"REDIS_PASSWORD", "the password for the Redis nodes, or use REDIS_PASSWORD_FILE"},
                 {"SENTINEL_USER", "the exporter's ACL user on the Sentinels (optional)"},
                 {"SENTINEL_PASSWORD", "the password for the Sentinels, or use SENTINEL_PASSWORD_FILE"}},
-               FromVariables, /*local=*/true, /*second_variable_suffices=*/true},
+               FromVariables, /*local=*/true, /*second_variable_suffices=*/true, RedisExporter()},
               argc, argv);
 }

@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -59,6 +60,8 @@ struct DeploymentOptions {
   CanaryOptions canary;
   bool rto_follows_sentinels = false;          // objectives.rto is not configured, so down-after may raise it.
   std::map<std::string, RedisAddress> routes;  // The address through which clients write, by the master's name.
+  // The one server of a drop-in. It may be a node or a Sentinel, and Deployment finds out which.
+  std::optional<HostPort> drop_in_server;
 
   bool standalone() const { return !servers.empty(); }
 };

@@ -1,4 +1,4 @@
-# The Redis deployments that redis-sentinel-exporter monitors, by their Sentinels.
+# The Redis deployments that redis-sentinel-exporter monitors.
 # All keys: /usr/share/doc/redis-sentinel-exporter/example.yml
 deployments:
   - name: redis
@@ -6,3 +6,5 @@ deployments:
     # With a password, from /etc/default/redis-sentinel-exporter:
     # sentinel_auth: {user: exporter, password: "${SENTINEL_REDIS_PASSWORD}"}
     # redis_auth: {user: exporter, password: "${SENTINEL_REDIS_PASSWORD}"}
+    # For one server without Sentinel, write this instead of the key sentinels, and leave out sentinel_auth:
+    # servers: ["127.0.0.1:6379"]

@@ -27,7 +27,7 @@ ApiPoll::ApiPoll(const ApiOptions& api, const ApiIntervals& intervals,
       current_(client_, session_, means.user_agent, intervals, drift),
       legacy_(client_, options_, intervals.fast),
       mode_(Given(options_.mode)) {
-  if (options_.top_lists) current_.AddTopLists();
+  if (options_.top_lists || options_.drop_in) current_.AddTopLists(/*notes_paths=*/options_.top_lists);
 }
 
 Duration ApiPoll::LookDeadline(const ApiOptions& options) {

@@ -20,7 +20,7 @@ void Note(ApiSnapshot& snapshot, const std::string& path, Duration interval, boo
 
 // Where what `path` answers goes, and how it is read.
 template <class T, class Read>
-void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read) {
+void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path) {
   auto ask = [=, this](const Deadline& end, ApiSnapshot& snapshot) {
     auto answer = Get(path, end, kMaxBytes);
     if (ended_) return answer.status();
@@ -29,7 +29,7 @@ void CurrentPoll::Add(const char* path, Duration interval, Part<T> ApiSnapshot::
     (snapshot.*part).value = value.ok() ? std::make_shared<const T>(*std::move(value)) : nullptr;
     (snapshot.*part).at = Clock::now();
     (snapshot.*part).interval = interval;
-    Note(snapshot, path, interval, value.ok());
+    if (notes_path) Note(snapshot, path, interval, value.ok());
     return value.status();
   };
   requests_.push_back({interval, ask});
@@ -92,10 +92,10 @@ CurrentPoll::CurrentPoll(ApiClient& client, ApiSession& session, const std::stri
   else Add("/api/config", i.rare, &Snapshot::seats_max, ReadSeatsMax);
 }
 
-void CurrentPoll::AddTopLists() {
-  Add("/api/stats/top_domains", slow_, &ApiSnapshot::top_permitted, ReadTopDomains);
-  Add("/api/stats/top_domains?blocked=true", slow_, &ApiSnapshot::top_blocked, ReadTopDomains);
-  Add("/api/stats/top_clients", slow_, &ApiSnapshot::top_clients, ReadTopClients);
+void CurrentPoll::AddTopLists(bool notes_paths) {
+  Add("/api/stats/top_domains", slow_, &ApiSnapshot::top_permitted, ReadTopDomains, notes_paths);
+  Add("/api/stats/top_domains?blocked=true", slow_, &ApiSnapshot::top_blocked, ReadTopDomains, notes_paths);
+  Add("/api/stats/top_clients", slow_, &ApiSnapshot::top_clients, ReadTopClients, notes_paths);
 }
 
 absl::StatusOr<Json> CurrentPoll::Get(const std::string& path, const Deadline& end,

@@ -60,8 +60,8 @@ class CurrentPoll {
   // `session` must outlive it.
   CurrentPoll(ApiClient& client, ApiSession& session, const std::string& user_agent,
               const ApiIntervals& intervals, DriftOptions drift);
-  // Also reads the ten most frequent domains and clients, at the slow interval.
-  void AddTopLists();
+  // Also reads the ten most frequent domains and clients, at the slow interval. `notes_paths`: in ApiSnapshot::paths.
+  void AddTopLists(bool notes_paths);
   // Fills `snapshot`. OK if anything was answered well and nothing said that the whole Pi-hole is
   // unwell; else the last error, and client.state() says which.
   absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot);
@@ -76,7 +76,7 @@ class CurrentPoll {
     std::function<bool(const ApiSnapshot&)> needed = nullptr;  // Null: always.
   };
   template <class T, class Read>
-  void Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read);
+  void Add(const char* path, Duration interval, Part<T> ApiSnapshot::*part, Read read, bool notes_path = true);
   void AddLimitedClients();
   void AddSensors(Duration interval);
   std::vector<Request*> DueAt(Instant now);

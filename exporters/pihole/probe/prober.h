@@ -14,11 +14,13 @@ void AddStandardSeries(std::string_view hostname, const ApiSnapshot& api, Instan
 // and can hang when it is queried in parallel.
 class PiholeProber : public Prober {
  public:
-  PiholeProber(std::shared_ptr<PiholesBoard> board, std::string pihole, const std::string& api_url);
+  // `hostname` is the value of that label.
+  PiholeProber(std::shared_ptr<PiholesBoard> board, std::string pihole, std::string hostname, bool shows_top_lists);
   absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
 
  private:
   const std::shared_ptr<PiholesBoard> board_;
   const std::string pihole_;
   const std::string hostname_;
+  const bool shows_top_lists_;
 };

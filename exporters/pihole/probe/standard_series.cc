@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "common/endpoint/host_port.h"
 #include "common/text/strings.h"
 
 namespace {
@@ -106,8 +105,12 @@ void AddStandardSeries(std::string_view hostname, const ApiSnapshot& api, Instan
   AddTopLists(api, now, out);
 }
 
-PiholeProber::PiholeProber(std::shared_ptr<PiholesBoard> board, std::string pihole, const std::string& api_url)
-    : board_(std::move(board)), pihole_(std::move(pihole)), hostname_(HostOfUrl(api_url)) {}
+PiholeProber::PiholeProber(std::shared_ptr<PiholesBoard> board, std::string pihole, std::string hostname,
+                           bool shows_top_lists)
+    : board_(std::move(board)),
+      pihole_(std::move(pihole)),
+      hostname_(std::move(hostname)),
+      shows_top_lists_(shows_top_lists) {}
 
 absl::Status PiholeProber::Probe(const Deadline&, ProbePage& out) {
   const Now now = Now::Read();
@@ -116,6 +119,8 @@ absl::Status PiholeProber::Probe(const Deadline&, ProbePage& out) {
   const bool up = pihole != snapshot.piholes.end() && pihole->api.state(now.at) == ApiState::kOk;
   HostGauges(hostname_, out).Add("pihole_up", "Whether the last poll of the API succeeded.", up);
   if (!up) return absl::UnavailableError(hostname_ + ": no recent poll of the API succeeded; see the status page");
-  AddStandardSeries(hostname_, pihole->api.snapshot(), now.at, out);
+  ApiSnapshot shown = pihole->api.snapshot();
+  if (!shows_top_lists_) shown.top_permitted = shown.top_blocked = shown.top_clients = {};
+  AddStandardSeries(hostname_, shown, now.at, out);
   return absl::OkStatus();
 }

@@ -14,7 +14,7 @@ constexpr Duration kPingAgain = 10min;  // after it was denied
 
 NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node,
                  RedisConnectionOptions options, Duration interval, Duration patience,
-                 bool read_settings, bool has_sentinels, bool counts_flushes)
+                 bool read_settings, bool has_sentinels, bool counts_flushes, bool is_drop_in)
     : board_(std::move(board)),
       node_(std::move(node)),
       eye_("redis " + node_),
@@ -22,8 +22,10 @@ NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string nod
       patience_(patience),
       has_sentinels_(has_sentinels),
       counts_flushes_(counts_flushes),
+      is_drop_in_(is_drop_in),
       settings_(read_settings, has_sentinels),
-      connection_(std::move(options)) {}
+      connection_(std::move(options)),
+      reads_cluster_state_(is_drop_in) {}
 
 absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
   if (!reply.ok()) return reply.status();
@@ -36,6 +38,17 @@ void NodeEye::Recognise(const Info& info) {
   restarts_ += !run_id_.empty();
   run_id_ = info.run_id;
   if (has_sentinels_) renames_.Begin();
+}
+
+Info::Yes NodeEye::ReadClusterState(const Deadline& deadline) {
+  // If every command of a batch were denied, the connection would leave the server alone for a while.
+  const auto results = connection_.Poll({{"CLUSTER", "INFO"}, {"INFO", "cluster"}}, deadline);
+  if (!results.ok()) return {};
+  const absl::StatusOr<Reply>& reply = results->front();
+  if (absl::IsPermissionDenied(reply.status())) reads_cluster_state_ = false;
+  if (reply.ok() && reply->text.starts_with("cluster_state:ok")) return true;
+  if (reply.ok() && reply->text.starts_with("cluster_state:fail")) return false;
+  return {};
 }
 
 NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
@@ -62,7 +75,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   if (results.ok()) {
     look.renames = renames_.TakeFrom(*results);
     auto info = TakeInfo(results->front());
-    if (info.ok() && IsSentinel(*info))
+    look.is_sentinel = info.ok() && IsSentinel(*info);
+    if (look.is_sentinel)
       info = absl::FailedPreconditionError("this is a Sentinel, not a Redis node: use the key 'sentinels' or the "
                                            "variable REDIS_SENTINELS");
     if (info.ok()) Recognise(*(look.info = *std::move(info)));
@@ -76,6 +90,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
       look.info->flushes_total = ReadFlushes(results->at(1 + ping)->text);
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
+    if (reads_cluster_state_ && look.info && look.info->cluster_enabled == true)
+      look.info->cluster_ok = ReadClusterState(deadline);
     if (look.ping && absl::IsPermissionDenied(*look.ping)) ping_after_ = begin + kPingAgain;
   }
   if (look.info) is_replicating_ = look.info->link_up == true;
@@ -89,6 +105,7 @@ Next NodeEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   const int before = connection_.sessions();
   NodeLook look = Ask(deadline, false);
+  if (is_drop_in_ && look.is_sentinel) look.status = absl::OkStatus();  // A SentinelEye takes over.
   bool fast = board_->pace() == Pace::kFast;
   Duration pause = fast ? std::min(interval_, kFastInterval) : interval_;
   // The end of a session that stood is looked into at once. One that is new may be of a server that

@@ -22,7 +22,7 @@ class NodeEye : public Collector {
   // `patience`: the node may have frozen, and the looks must go on.
   NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node, RedisConnectionOptions options,
           Duration interval, Duration patience, bool read_settings = false, bool has_sentinels = false,
-          bool counts_flushes = false);
+          bool counts_flushes = false, bool is_drop_in = false);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
   Next Look(const Deadline& deadline) override;
 
@@ -31,11 +31,12 @@ class NodeEye : public Collector {
   // that proves nothing, and a look follows at once.
   NodeLook Ask(const Deadline& due, bool hurried);
   void Recognise(const Info& info);
+  Info::Yes ReadClusterState(const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<RedisEvidence>> board_;
   const std::string node_, eye_;
   const Duration interval_, patience_;
-  const bool has_sentinels_, counts_flushes_;
+  const bool has_sentinels_, counts_flushes_, is_drop_in_;
   SettingsQuery settings_;
   RenamesQuery renames_;
   RedisConnection connection_;
@@ -45,6 +46,7 @@ class NodeEye : public Collector {
   bool save_failed_ = false;            // by the newest answer, of a master
   bool has_denied_ = false;             // any command; likewise
   bool is_replicating_ = false;         // by the newest answer
+  bool reads_cluster_state_;            // Until that is denied.
   Instant ping_after_ = Instant::min(), statistics_after_ = Instant::min();
 };
 

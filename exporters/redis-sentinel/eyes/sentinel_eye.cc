@@ -147,7 +147,10 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
   auto look = TakeSentinelAnswers(*results, names_);
   failed.status = look.ok() ? look->status : look.status();
   if (!failed.status.ok()) failed.status = Named(connection_.name(), failed.status);
-  if (!look.ok()) return failed;
+  if (!look.ok()) {
+    failed.is_node = TakeInfo(results->front()).value_or(Info()).role.has_value();
+    return failed;
+  }
   look->status = failed.status;
   look->unwatched = unwatched;
   look->monitored = std::move(monitored);

@@ -74,27 +74,35 @@ class KeyBatch {
   std::vector<Entry> entries_;
 };
 
+RedisConnectionOptions WithoutPause(RedisConnectionOptions options) {
+  options.pause_after_rejection = {};
+  return options;
+}
+
 }  // namespace
 
 ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-                           Duration poll_timeout, std::set<WatchedKey> keys)
+                           Duration poll_timeout, std::set<WatchedKey> keys, std::optional<Duration> drop_in_timeout)
     : board_(std::move(board)),
       server_(std::move(server)),
-      timeout_(kPollTimeoutsPerProbe * poll_timeout),
+      is_drop_in_(drop_in_timeout.has_value()),
+      timeout_(drop_in_timeout.value_or(kPollTimeoutsPerProbe * poll_timeout)),
       keys_(std::move(keys)),
-      connection_(std::move(options)) {}
+      connection_(is_drop_in_ ? WithoutPause(std::move(options)) : std::move(options)) {}
 
 absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
-  const absl::Status status = Query(deadline.AtMost(timeout_), out);
+  const Deadline end = deadline.AtMost(timeout_);
+  const absl::Status status = is_drop_in_ ? QueryWithoutPolls(end, out) : Query(end, out);
   out.Add(kRedisUp, status.ok());
+  if (status.ok() && !keys_.empty()) {
+    // A key that cannot be read costs only its own series.
+    const absl::Status keys = QueryKeys(deadline.AtMost(timeout_), out);
+    if (!keys.ok() && !keys_failed_)
+      Log(Level::kWarn, "cannot read the length of a key", {{"node", server_}, {"error", std::string(keys.message())}});
+    keys_failed_ = !keys.ok();
+  }
   // A connection that was open during a network failure may be dead without any sign of it.
-  if (!status.ok()) connection_.Close();
-  if (!status.ok() || keys_.empty()) return status;
-  // A key that cannot be read costs only its own series.
-  const absl::Status keys = QueryKeys(deadline.AtMost(timeout_), out);
-  if (!keys.ok() && !keys_failed_)
-    Log(Level::kWarn, "cannot read the length of a key", {{"node", server_}, {"error", std::string(keys.message())}});
-  keys_failed_ = !keys.ok();
+  if (!status.ok() || is_drop_in_) connection_.Close();
   return status;
 }
 
@@ -115,16 +123,34 @@ absl::Status ServerProber::QueryKeys(const Deadline& deadline, ProbePage& out) {
   return error;
 }
 
-absl::Status ServerProber::Query(const Deadline& deadline, ProbePage& out) {
-  const DeploymentBoard::LastPoll poll = board_->LastPollOf(server_);
-  if (!poll.failure.ok()) return poll.failure;
-
-  const auto results = connection_.Run(ProbeBatch(poll.masters), deadline);
-  if (!results.ok()) return results.status();
+absl::StatusOr<Results> ServerProber::QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline,
+                                                ProbePage& out) {
+  auto results = connection_.Run(ProbeBatch(masters), deadline);
+  if (!results.ok()) return results;
   const absl::StatusOr<Reply>& info = results->front();
   if (!info.ok()) return Named(connection_.name() + ": INFO ALL", info.status());
   if (info->type != Reply::kString) return absl::DataLossError(connection_.name() + ": invalid response to INFO ALL");
   AddInfoSeries(info->text, Now::Read().unix_seconds, out);
-  if (!poll.masters.empty()) AddMasters(poll.masters, *results, out);
+  if (!masters.empty()) AddMasters(masters, *results, out);
+  return results;
+}
+
+absl::Status ServerProber::Query(const Deadline& deadline, ProbePage& out) {
+  const DeploymentBoard::LastPoll poll = board_->LastPollOf(server_);
+  return poll.failure.ok() ? QueryInfo(poll.masters, deadline, out).status() : poll.failure;
+}
+
+// INFO shows what else there is to query. A failure of that costs only its own series.
+absl::Status ServerProber::QueryWithoutPolls(const Deadline& deadline, ProbePage& out) {
+  const auto results = QueryInfo({}, deadline, out);
+  if (!results.ok()) return results.status();
+  const std::string& info = results->front()->text;
+  if (const std::vector<std::string> masters = MonitoredMastersIn(info); !masters.empty())
+    if (const auto replies = connection_.Run(ProbeBatch(masters), deadline); replies.ok())
+      AddMasters(masters, *replies, out);
+  if (IsClusterNode(info))
+    if (const auto replies = connection_.Run({{"CLUSTER", "INFO"}, {"INFO", "cluster"}}, deadline);
+        replies.ok() && replies->front().ok())
+      AddClusterSeries(replies->front()->text, out);
   return absl::OkStatus();
 }

@@ -1,5 +1,6 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -17,16 +18,21 @@ class ServerProber : public Prober {
   static constexpr int kPollTimeoutsPerProbe = 3;
 
   // `server` is the name that the verdict uses. `poll_timeout` is the key query_timeout.
+  // With `drop_in_timeout` it acts as redis_exporter does: it ignores the polls, logs in for each request, and waits
+  // for that long.
   ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-               Duration poll_timeout, std::set<WatchedKey> keys = {});
+               Duration poll_timeout, std::set<WatchedKey> keys = {}, std::optional<Duration> drop_in_timeout = {});
   absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
 
  private:
   absl::Status Query(const Deadline& deadline, ProbePage& out);
+  absl::Status QueryWithoutPolls(const Deadline& deadline, ProbePage& out);
+  absl::StatusOr<Results> QueryInfo(const std::vector<std::string>& masters, const Deadline& deadline, ProbePage& out);
   absl::Status QueryKeys(const Deadline& deadline, ProbePage& out);
 
   const std::shared_ptr<DeploymentBoard> board_;
   const std::string server_;
+  const bool is_drop_in_;
   const Duration timeout_;
   const std::set<WatchedKey> keys_;
   RedisConnection connection_;

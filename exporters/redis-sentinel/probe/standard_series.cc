@@ -337,6 +337,29 @@ void AddInfoSeries(std::string_view text, double now_unix_seconds, ProbePage& ou
   if (info.has_keyspace()) AddEmptyDatabases(info, out);
 }
 
+std::vector<std::string> MonitoredMastersIn(std::string_view text) {
+  constexpr std::size_t kMaxMasters = 200;
+  const InfoText info(text);
+  std::vector<std::string> masters;
+  for (auto& [name, value] : info.fields())
+    if (NumberAfter("master", name) && masters.size() < kMaxMasters) masters.emplace_back(Subfield(value, "name"));
+  return masters;
+}
+
+bool IsClusterNode(std::string_view info) { return info.find("\ncluster_enabled:1") != info.npos; }
+
+void AddClusterSeries(std::string_view text, ProbePage& out) {
+  const InfoText info(text);
+  for (auto& [field, value] : info.fields()) {
+    if (!field.starts_with("cluster_")) continue;
+    std::string name = "redis_" + std::string(field);
+    if (field == "cluster_stats_messages_sent") name = "redis_cluster_messages_sent_total";
+    if (field == "cluster_stats_messages_received") name = "redis_cluster_messages_received_total";
+    AddValue(GaugeSeries(name, "A field of CLUSTER INFO. The state is 1 if it is ok."), {},
+             value == "fail" ? "0" : value, out);
+  }
+}
+
 void AddKeySeries(const WatchedKey& key, std::string_view type, long long length, ProbePage& out) {
   const std::string database = "db" + std::to_string(key.database);
   const auto value = static_cast<double>(length);

@@ -1,6 +1,7 @@
 #pragma once
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/scrape/probe_page.h"
 #include "exporters/redis-sentinel/options.h"
@@ -13,6 +14,13 @@ constexpr ProbeMetric kRedisUp{"redis_up", ProbeType::kGauge, "Whether the serve
 
 // `info` is the response of a node or a Sentinel to INFO ALL.
 void AddInfoSeries(std::string_view info, double now_unix_seconds, ProbePage& out);
+
+// What such a response says about the kind of server. A Sentinel's masters are limited to the first 200.
+std::vector<std::string> MonitoredMastersIn(std::string_view info);
+bool IsClusterNode(std::string_view info);
+
+// `text` is the response to CLUSTER INFO.
+void AddClusterSeries(std::string_view text, ProbePage& out);
 
 // `type` is the response to TYPE.
 void AddKeySeries(const WatchedKey& key, std::string_view type, long long length, ProbePage& out);

@@ -30,12 +30,23 @@ bool AsksForLooks(const SentinelEvent& event) {
 
 std::string RunId(const SentinelLook& look) { return look.info ? look.info->run_id : ""; }
 
+// A drop-in has the login of its own server only, so behind a Sentinel it polls no node.
+void WatchDropInServer(bool is_sentinel, DeploymentOptions& options) {
+  const HostPort& server = options.drop_in_server.value();
+  options.sentinels.assign(is_sentinel ? 1 : 0, {server.host, server.port});
+  options.servers.assign(is_sentinel ? 0 : 1, server);
+  options.masters = is_sentinel ? std::set<std::string>() : std::set{options.name};
+  options.redis_nodes = !is_sentinel;
+}
+
 }  // namespace
 
 Deployment::Deployment(DeploymentOptions options) { Configure(std::move(options)); }
 
 void Deployment::Configure(DeploymentOptions options) {
   options_ = std::move(options);
+  if (const auto& server = options_.drop_in_server)
+    WatchDropInServer(is_sentinel_.value_or(server->port == kSentinelPort), options_);
   recalled_sentinels_.clear();
   auto& masters = options_.masters;
   KeepSets([&](auto& name) { return masters.empty() || masters.count(name); });
@@ -44,6 +55,14 @@ void Deployment::Configure(DeploymentOptions options) {
   KeepConfiguredNames();
   Refresh();
   ++targets_revision_;
+}
+
+void Deployment::FollowKindOfServer(const std::string& server, bool is_sentinel) {
+  if (!options_.drop_in_server || ToText(*options_.drop_in_server) != server || is_sentinel != options_.standalone()) return;
+  is_sentinel_ = is_sentinel;
+  KeepSets([](const std::string&) { return false; });
+  discovered_.Set({});
+  Configure(options_);
 }
 
 void Deployment::KeepConfiguredNames() {
@@ -61,6 +80,8 @@ bool Deployment::IsAmbiguous(const NodeLook& look) const {
 }
 
 void Deployment::Step(const RedisEvidence& e, const Now& now) {
+  if (auto* look = std::get_if<NodeLook>(&e.seen); look != nullptr && look->is_sentinel) FollowKindOfServer(look->node, true);
+  if (auto* look = std::get_if<SentinelLook>(&e.seen); look != nullptr && look->is_node) FollowKindOfServer(look->sentinel, false);
   if (auto* sentinel = std::get_if<SentinelLook>(&e.seen)) Step(e, *sentinel, now);
   if (auto* lookup = std::get_if<NameLook>(&e.seen)) {
     names_.Observe(*lookup, e.begin);

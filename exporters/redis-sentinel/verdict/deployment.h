@@ -51,6 +51,7 @@ class Deployment final : public ServiceVerdict {
   template <class Wanted>
   void KeepSets(Wanted wanted);  // wanted(name)
   bool Answers(const std::string& sentinel) const;  // at its newest look
+  void FollowKindOfServer(const std::string& server, bool is_sentinel);
   bool IsAmbiguous(const NodeLook& look) const;
   void KeepConfiguredNames();
   void Recognise(const SentinelLook& look);
@@ -64,6 +65,7 @@ class Deployment final : public ServiceVerdict {
   void RestoreDetails(JsonView file, const Now& now) override;
 
   DeploymentOptions options_;
+  std::optional<bool> is_sentinel_;            // The server of a drop-in, once it has contradicted the guess by its port.
   std::map<std::string, ReplicationSet> sets_;
   std::map<std::string, Instant> listed_;      // When each master was last listed, or seen to work unlisted.
   std::map<std::string, Seen<SentinelLook>> looks_;  // by Sentinel

@@ -139,10 +139,10 @@ PollOutcome WriteRefusal::Step(const Info& info, const std::optional<absl::Statu
   reason_ = RefusalIn(info);
   if (reason_ == nullptr && out_of_memory) reason_ = &kOutOfMemory;
   if (reason_ == nullptr && too_few) reason_ = &kTooFewReplicas;
-  if (reason_ == nullptr && unfamiliar_error_ == "CLUSTERDOWN") reason_ = &kClusterDown;
+  if (reason_ == nullptr && (unfamiliar_error_ == "CLUSTERDOWN" || info.cluster_ok == false)) reason_ = &kClusterDown;
   if (reason_ != nullptr) return PollOutcome::kRefusingWork;
   // A script may return errors of its own to clients that never write, so these prove no outage.
-  if (!unfamiliar_error_.empty() || (info.cluster_enabled == true && !has_written_))
+  if (!unfamiliar_error_.empty() || (info.cluster_enabled == true && !has_written_ && info.cluster_ok != true))
     return PollOutcome::kRejectsExporter;
   if (!info.unclear.empty()) return PollOutcome::kRejectsExporter;
   const PollOutcome outcome = save_failed_ ? AfterFailedSave(ping, pings) : PollOutcome::kWorking;

@@ -45,6 +45,7 @@ TEST(RedisConfig, WithoutAFileIsTheLocalSentinel) {
   EXPECT_EQ(o.look_interval, 1s);
   EXPECT_EQ(o.look_deadline, 500ms);
   EXPECT_EQ(o.forget_after, 10min);
+  EXPECT_EQ(o.forget_last_replica_after, 24h);
   EXPECT_EQ(o.rto_objective_seconds, 10);
   EXPECT_EQ(o.rpo_objective_seconds, 300);
   EXPECT_EQ(o.expected_sentinels, 0);
@@ -61,7 +62,8 @@ TEST(RedisConfig, EveryKeyCounts) {
   const std::string file = PasswordFile();
   auto all = Read(TextOf("tests/exporters/redis-sentinel/config/everything.good.yml"));
   ASSERT_TRUE(all.ok()) << all.status();
-  ASSERT_EQ(all->size(), 3u);
+  ASSERT_EQ(all->size(), 4u);
+  EXPECT_EQ(all->at(3).drop_in_timeout, 3s);
   const DeploymentConfig& o = all->at(0);
   EXPECT_EQ(o.name, "sessions");
   ASSERT_EQ(o.sentinels.size(), 3u);
@@ -114,6 +116,7 @@ TEST(RedisConfig, EveryKeyCounts) {
     EXPECT_EQ(each.rto_objective_seconds, 20);
     EXPECT_EQ(each.rpo_objective_seconds, 60);
     EXPECT_EQ(each.forget_after, 1h);
+    EXPECT_EQ(each.forget_last_replica_after, 1h);
   }
 }
 

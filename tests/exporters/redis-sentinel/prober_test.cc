@@ -118,6 +118,41 @@ TEST(ServerProber, AsksASentinelOnlyAboutTheWatchedMastersOfItsLastPoll) {
   EXPECT_TRUE(heard_all);
 }
 
+// Probes a scripted server twice as a drop-in does, after a poll that has failed. Returns the second page.
+Page ProbeAsDropIn(int port) {
+  auto board = std::make_shared<DeploymentBoard>(Deployment(DeploymentOptions()), kDeploymentRenderer);
+  board->Post({{"redis", Clock::now(), Clock::now()}, NodeLook{"node", absl::DeadlineExceededError("slow"), {}}});
+  RedisConnectionOptions connection;
+  connection.stream = {"127.0.0.1", port, {}};
+  ServerProber prober(board, "node", connection, 1ns, {}, 30s);
+  ProbePage first, second;
+  prober.Probe(Deadline::In(30s), first).IgnoreError();
+  EXPECT_EQ(prober.Probe(Deadline::In(30s), second), absl::OkStatus());
+  return ReadPage(second.Render());
+}
+
+TEST(ServerProber, ADropInLogsInForEachRequestEvenAfterARejection) {
+  std::atomic<int> logins = 0;
+  Peer node([&](const Socket& client) {
+    if (++logins > 1) return ServeInfo(client);
+    if (HeardCommand(client, {"INFO", "ALL"})) Say(client, "-NOAUTH Authentication required.\r\n");
+  });
+  EXPECT_EQ(ProbeAsDropIn(node.port()).Get("redis_up"), 1);
+  EXPECT_EQ(logins, 2);
+}
+
+TEST(ServerProber, ADropInServesTheStateOfACluster) {
+  Peer node([](const Socket& client) {
+    if (HeardCommand(client, {"INFO", "ALL"})) Say(client, Bulk("# Cluster\r\ncluster_enabled:1\r\n"));
+    if (HeardCommand(client, {"CLUSTER", "INFO"}) && HeardCommand(client, {"INFO", "cluster"}))
+      Say(client, Bulk("cluster_state:fail\r\ncluster_stats_messages_sent:9\r\n") + Bulk(""));
+    AwaitClose(client);
+  });
+  const Page page = ProbeAsDropIn(node.port());
+  EXPECT_EQ(page.Get("redis_cluster_state"), 0);
+  EXPECT_EQ(page.Get("redis_cluster_messages_sent_total"), 9);
+}
+
 TEST(ServerProber, DoesNotWaitForTheVerdict) {
   Peer node(ServeInfo);
   auto board = std::make_shared<DeploymentBoard>(Deployment(DeploymentOptions()), kDeploymentRenderer);

@@ -13,7 +13,10 @@
 // Whatever INFO contains, each line of the page is a comment or a distinct redis_* series with a finite value.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   ProbePage out;
-  AddInfoSeries({reinterpret_cast<const char*>(data), size}, 1e9, out);
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  AddInfoSeries(text, 1e9, out);
+  AddClusterSeries(text, out);
+  if (MonitoredMastersIn(text).size() > size) std::abort();
   const std::string page = out.Render();
   if (!IsUtf8(page)) std::abort();
   std::set<std::string_view> series;

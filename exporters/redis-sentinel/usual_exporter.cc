@@ -1,0 +1,223 @@
+#include "exporters/redis-sentinel/usual_exporter.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "absl/strings/str_cat.h"
+#include "common/app/configuration.h"
+#include "common/endpoint/machines.h"
+#include "common/json.h"
+#include "common/system/file.h"
+#include "common/text/strings.h"
+#include "exporters/redis-sentinel/groups.h"
+#include "exporters/redis-sentinel/usual_values.h"
+
+namespace {
+
+constexpr char kForSeveralServers[] =
+    "list several servers in a configuration file, and scrape them through /discovery (see REPLACING.md)";
+
+std::string VariableText(const char* variable) { return IsSet(variable) ? std::getenv(variable) : ""; }
+
+absl::Status ErrorIn(const char* variable, const absl::Status& error) {
+  return absl::InvalidArgumentError(std::string(variable) + " " + std::string(error.message()));
+}
+
+absl::StatusOr<RedisUrl> GivenServer() {
+  const char* text = std::getenv("REDIS_ADDR");
+  if (text != nullptr && Trim(text, " \t\"'").empty())
+    return absl::InvalidArgumentError(absl::StrCat(
+        "REDIS_ADDR (--redis.addr) is empty, but /scrape serves only the server that it names: ", kForSeveralServers));
+  auto url = ParseRedisUrl(text != nullptr ? text : "localhost");
+  return url.ok() ? url : ErrorIn("REDIS_ADDR (--redis.addr)", url.status());
+}
+
+// Each server usually has its own drop-in, and the rules tell deployments apart by their names.
+std::string DeploymentName(const HostPort& server) {
+  const std::string host = IsLoopback(ToText(server)) ? HostName() : server.host;
+  return server.port == kRedisPort || server.port == 0 ? host : ToText({host, server.port});
+}
+
+// An entry with the user's name takes precedence over one without a user.
+std::string PasswordInMap(JsonView map, const RedisUrl& server, const std::string& user) {
+  std::string password;
+  for (const auto& [key, value] : map.Members()) {
+    const auto entry = ParseRedisUrl(key);
+    if (!entry.ok() || !entry->NamesSameServer(server)) continue;
+    if (entry->user == user || (entry->user.empty() && password.empty())) password = value.String().value_or("");
+  }
+  return password;
+}
+
+// The file is redis_exporter's map from addresses to passwords, or holds only the password. Returns "" without one.
+absl::StatusOr<std::string> PasswordFromFile(const RedisUrl& server, const std::string& user,
+                                             std::vector<std::string>& warnings) {
+  constexpr std::size_t kMaxBytes = 1 << 20;
+  if (!IsSet("REDIS_PASSWORD_FILE")) return "";
+  const auto text = ReadFile(VariableText("REDIS_PASSWORD_FILE"), kMaxBytes);
+  if (!text.ok()) return ErrorIn("the file in REDIS_PASSWORD_FILE", text.status());
+  const auto json = Json::Parse(*text);
+  const bool is_map = json.ok() && json->view().IsObject();
+  if (!is_map && !Trim(*text).empty()) return Given("password_file", "REDIS_PASSWORD_FILE");
+  const std::string password = is_map ? PasswordInMap(json->view(), server, user) : "";
+  if (!password.empty()) return "password: " + Quoted(password);
+  warnings.emplace_back("the file in REDIS_PASSWORD_FILE has no password for the server in REDIS_ADDR");
+  return "";
+}
+
+// The URL takes precedence over the variables, and REDIS_PASSWORD over the file.
+absl::StatusOr<std::string> AuthEntry(const RedisUrl& server, std::vector<std::string>& warnings) {
+  const bool has_variable = IsSet("REDIS_PASSWORD") || IsSet("REDIS_PASSWORD_FILE");
+  // As in redis-cli, a single word before '@' is the password, unless there is another one.
+  const bool word_is_password = !server.password && !has_variable;
+  const std::string in_url = word_is_password ? server.user : server.password.value_or("");
+  const std::string user = word_is_password || server.user.empty() ? VariableText("REDIS_USER") : server.user;
+  absl::StatusOr<std::string> password =
+      in_url.empty() ? Given("password", "REDIS_PASSWORD") : "password: " + Quoted(in_url);
+  if (password->empty()) password = PasswordFromFile(server, user, warnings);
+  if (!password.ok() || password->empty()) return password;  // Without a password there is no login.
+  return MapOf("redis_auth", {user.empty() ? "" : "user: " + Quoted(user), *password});
+}
+
+std::string RedisTlsEntry() {
+  const std::string skips = AsciiLower(VariableText("REDIS_EXPORTER_SKIP_TLS_VERIFICATION"));
+  return "redis_tls: " + MapOf({Given("ca_file", "REDIS_EXPORTER_TLS_CA_CERT_FILE"),
+                                Given("cert_file", "REDIS_EXPORTER_TLS_CLIENT_CERT_FILE"),
+                                Given("key_file", "REDIS_EXPORTER_TLS_CLIENT_KEY_FILE"),
+                                Given("server_name", "REDIS_EXPORTER_TLS_SERVER_NAME"),
+                                skips == "true" || skips == "t" || skips == "1" ? "verify: none" : ""});
+}
+
+absl::StatusOr<std::string> KeysEntry(std::vector<std::string>& warnings) {
+  std::vector<std::string> keys;
+  for (const std::string variable : {"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "REDIS_EXPORTER_CHECK_KEYS",
+                                     "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "REDIS_EXPORTER_CHECK_STREAMS"}) {
+    const bool may_be_patterns = variable.find("SINGLE") == variable.npos;
+    const auto list = ParseKeyList(VariableText(variable.c_str()), may_be_patterns);
+    if (!list.ok()) return ErrorIn(variable.c_str(), list.status());
+    for (const WatchedKey& key : list->keys) keys.push_back(absl::StrCat("db", key.database, "=", key.name));
+    if (list->patterns > 0)
+      warnings.push_back("the patterns in " + variable + " are ignored, because they need a scan: name each key");
+    if (!list->keys.empty())
+      warnings.push_back(variable + " gives only redis_key_size and redis_stream_length, and no values or groups");
+  }
+  return keys.empty() ? "" : "keys: " + QuotedList(keys);
+}
+
+absl::StatusOr<std::string> DropInEntry() {
+  constexpr char kVariable[] = "REDIS_EXPORTER_CONNECTION_TIMEOUT";
+  constexpr Duration kLongest = std::chrono::hours(1);
+  const std::string text = VariableText(kVariable);
+  if (text.empty()) return "drop_in: {}";
+  const auto given = text == "0" ? Duration() : ParseDuration(text);
+  if (!given.ok()) return ErrorIn(kVariable, absl::InvalidArgumentError("is not a duration, such as 15s"));
+  const Duration timeout = *given > Duration() ? std::min(*given, kLongest) : kLongest;  // Zero means no limit.
+  return absl::StrCat("drop_in: {timeout: ", std::chrono::ceil<std::chrono::milliseconds>(timeout).count(), "ms}");
+}
+
+absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
+  const auto url = GivenServer();
+  if (!url.ok()) return url.status();
+  const HostPort server{url->address.host, url->address.port};
+  const std::string name = DeploymentName(server);
+  UsualConfiguration configuration{.yaml = "", .targets = {ProbeName(name, ToText(server))}};
+  // A drop-in's server may be far away, and its user cannot set query_timeout.
+  std::vector<std::string> entries = {"name: " + Quoted(name), "servers: " + QuotedList({ToText(server)}),
+                                      "query_timeout: 2s", url->address.tls ? RedisTlsEntry() : ""};
+  for (const auto& entry :
+       {AuthEntry(*url, configuration.warnings), KeysEntry(configuration.warnings), DropInEntry()}) {
+    if (!entry.ok()) return entry.status();
+    entries.push_back(*entry);
+  }
+  configuration.yaml = ListOf("deployments", {MapOf(entries)});
+  return configuration;
+}
+
+bool IsGivenServer(std::string_view address) {
+  const auto given = GivenServer();
+  const auto asked = ParseRedisUrl(address);
+  return !address.empty() && given.ok() && asked.ok() && asked->NamesSameServer(*given);
+}
+
+std::vector<UsualSetting> RedisExporterSettings() {
+  using enum UsualSetting::Use;
+  constexpr std::string_view kNoPassword = "the series are served WITHOUT A PASSWORD; set one with --web.config.file";
+  constexpr std::string_view kNoTls =
+      "the series are served over PLAIN HTTP, so a scrape job with https fails; set up TLS with --web.config.file";
+  constexpr std::string_view kNoSeries = "its series are not served";
+  constexpr std::string_view kNoScan = "keys are never scanned; name them in REDIS_EXPORTER_CHECK_SINGLE_KEYS";
+  constexpr std::string_view kOneNode = "only the node in REDIS_ADDR and its keys are served";
+  constexpr bool kSwitch = true;
+  return {
+      {kServer, "REDIS_ADDR", "redis.addr", "the address or URL of one node or Sentinel"},
+      {kObeyed, "REDIS_USER", "redis.user"},
+      {kSecret, "REDIS_PASSWORD", "redis.password"},
+      {kObeyed, "REDIS_PASSWORD_FILE", "redis.password-file"},
+      {kObeyed, "REDIS_EXPORTER_TLS_CA_CERT_FILE", "tls-ca-cert-file"},
+      {kObeyed, "REDIS_EXPORTER_TLS_CLIENT_CERT_FILE", "tls-client-cert-file"},
+      {kObeyed, "REDIS_EXPORTER_TLS_CLIENT_KEY_FILE", "tls-client-key-file"},
+      {kObeyed, "REDIS_EXPORTER_TLS_SERVER_NAME", "tls-server-name"},
+      {kObeyed, "REDIS_EXPORTER_SKIP_TLS_VERIFICATION", "skip-tls-verification", "", kSwitch},
+      {kObeyed, "REDIS_EXPORTER_CONNECTION_TIMEOUT", "connection-timeout"},
+      {kObeyed, "REDIS_EXPORTER_CHECK_SINGLE_KEYS", "check-single-keys"},
+      {kObeyed, "REDIS_EXPORTER_CHECK_KEYS", "check-keys"},
+      {kObeyed, "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "check-single-streams"},
+      {kObeyed, "REDIS_EXPORTER_CHECK_STREAMS", "check-streams"},
+      {kObeyed, "REDIS_EXPORTER_INCL_SYSTEM_METRICS", "include-system-metrics", "", kSwitch},  // Always served.
+      {kListenAddress, "REDIS_EXPORTER_WEB_LISTEN_ADDRESS"},
+      {kMetricsPath, "REDIS_EXPORTER_WEB_TELEMETRY_PATH"},
+
+      // These change what the scrape job gets.
+      {kIgnored, "REDIS_EXPORTER_BASIC_AUTH_*", "basic-auth-*", kNoPassword},
+      {kIgnored, "REDIS_EXPORTER_TLS_SERVER_*", "tls-server-*", kNoTls},
+      {kIgnored, "REDIS_EXPORTER_NAMESPACE", "namespace",
+       "the names of the series always begin with redis_; rename them with the job's metric_relabel_configs"},
+      {kIgnored, "REDIS_EXPORTER_APPEND_INSTANCE_ROLE_LABEL", "append-instance-role-label",
+       "the series lack the label instance_role; redis_instance_info has the role", kSwitch},
+      {kIgnored, "REDIS_ALIAS", "redis.alias", "the series lack the label alias; set it in the scrape job"},
+      {kIgnored, "REDIS_FILE", "redis.file", kForSeveralServers},
+      {kIgnored, "REDIS_EXPORTER_COUNT_KEYS", "count-keys", kNoScan},
+      {kIgnored, "REDIS_EXPORTER_CHECK_KEY_GROUPS", "check-key-groups", kNoScan},
+      {kIgnored, "REDIS_EXPORTER_SCRIPT", "script", kNoSeries},
+      {kIgnored, "REDIS_EXPORTER_IS_TILE38", "is-tile38", kNoSeries, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_IS_CLUSTER", "is-cluster", kOneNode, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_CLUSTER_*", "cluster-discover-hostnames", kOneNode, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_EXPORT_CLIENT_*", "export-client-*", kNoSeries, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL_METRICS_FOR_EMPTY_DATABASES", "include-metrics-for-empty-databases",
+       "db0 to db15 are always served", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_INCL*", "include-*", kNoSeries, kSwitch},
+      {kIgnored, "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", "disable-scrape-endpoint",
+       "/scrape serves only the server in REDIS_ADDR", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_SKIP_CHECKKEYS_FOR_ROLE_MASTER", "skip-checkkeys-for-role-master",
+       "the lengths of keys are read on a master, too", kSwitch},
+
+      {kIgnored, "REDIS_EXPORTER_DEBUG", "debug", "use --log.level=debug", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_LOG_LEVEL", "log-level", "use --log.level"},
+      {kIgnored, "REDIS_EXPORTER_LOG_FORMAT", "log-format", "use --log.format"},
+      {kIgnored, "REDIS_EXPORTER_CONFIG_COMMAND", "config-command", "the usual series need no CONFIG"},
+      {kIgnored, "", "check-keys-batch-size"},
+      {kIgnored, "", "check-search-indexes"},
+      {kIgnored, "", "max-distinct-key-groups"},
+      {kIgnored, "", "streams-exclude-consumer-metrics", "", kSwitch},
+      {kIgnored, "", "lua-script-read-only", "", kSwitch},
+      {kIgnored, "", "set-client-name", "", kSwitch},
+      {kIgnored, "", "redis-only-metrics", "", kSwitch},
+      {kIgnored, "", "ping-on-connect", "", kSwitch},
+      {kIgnored, "", "disable-exporting-key-values", "", kSwitch},
+      {kIgnored, "", "exclude-latency-histogram-metrics", "", kSwitch},
+      {kIgnored, "", "redact-config-metrics", "", kSwitch},
+      {kIgnored, "REDIS_EXPORTER_*"},
+  };
+}
+
+}  // namespace
+
+UsualExporter RedisExporter() {
+  return {.name = "redis_exporter",
+          .port = 9121,
+          .settings = RedisExporterSettings(),
+          .configuration = RedisExporterConfiguration,
+          .aliases = {{"/health", "/-/healthy"}},
+          .target_path = "/scrape",
+          .is_monitored = IsGivenServer};
+}

@@ -1,0 +1,90 @@
+#include "exporters/redis-sentinel/usual_values.h"
+
+#include <charconv>
+
+#include "common/text/strings.h"
+
+namespace {
+
+// A '%' that begins no escape stands for itself.
+std::string WithoutPercentEscapes(std::string_view text) {
+  constexpr int kHexadecimal = 16;
+  std::string decoded;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char* digits = text.data() + i + 1;
+    unsigned char byte = 0;
+    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
+                           std::from_chars(digits, digits + 2, byte, kHexadecimal).ptr == digits + 2;
+    decoded += is_escape ? static_cast<char>(byte) : text[i];
+    if (is_escape) i += 2;
+  }
+  return decoded;
+}
+
+// Compose passes on the quotes of `- NAME="value"`.
+std::string_view WithoutQuotes(std::string_view text) {
+  const bool is_quoted =
+      text.size() > 1 && (text.front() == '"' || text.front() == '\'') && text.back() == text.front();
+  return is_quoted ? text.substr(1, text.size() - 2) : text;
+}
+
+// Moves what precedes the last '@' from `rest` to `url`. So a password needs no escapes.
+void TakeLogin(std::string_view& rest, RedisUrl& url) {
+  const std::size_t at = rest.rfind('@');
+  if (at == rest.npos) return;
+  const std::string_view login = rest.substr(0, at);
+  const std::size_t colon = login.find(':');
+  url.user = WithoutPercentEscapes(login.substr(0, colon));
+  if (colon != login.npos) url.password = WithoutPercentEscapes(login.substr(colon + 1));
+  rest.remove_prefix(at + 1);
+}
+
+}  // namespace
+
+bool RedisUrl::NamesSameServer(const RedisUrl& other) const {
+  return EqualsIgnoringCase(address.host, other.address.host) && address.port == other.address.port;
+}
+
+absl::StatusOr<RedisUrl> ParseRedisUrl(std::string_view text) {
+  std::string_view rest = WithoutQuotes(Trim(text));
+  std::string scheme = IsUnixSocket(rest) ? "unix" : "redis";
+  if (const std::size_t end = rest.find("://"); end != rest.npos && end == rest.find(':')) {
+    scheme = AsciiLower(rest.substr(0, end));
+    rest.remove_prefix(end + 3);
+  }
+  if (scheme == "tcp") scheme = "redis";
+  // The hosts before the last '@' would otherwise be taken for a part of the password.
+  if (rest.find(",redis://") != rest.npos || rest.find(",rediss://") != rest.npos)
+    return absl::InvalidArgumentError("names several servers");
+  RedisUrl url;
+  if (!IsUnixSocket(rest)) TakeLogin(rest, url);
+  std::string server(rest.substr(0, rest.find_first_of(scheme == "unix" ? "?" : "/?#")));
+  if (scheme != "unix" && server.ends_with(':') && !server.ends_with("::")) server.pop_back();
+  if (scheme != "unix" && (server.empty() || server.rfind(':') == 0)) server.insert(0, "localhost");
+  const auto address = ParseRedisAddress(scheme + "://" + server, kRedisPort);
+  if (!address.ok())
+    return absl::InvalidArgumentError("is not one address, such as redis://HOST:6379, rediss://HOST or unix:///PATH");
+  url.address = *address;
+  return url;
+}
+
+absl::StatusOr<KeyList> ParseKeyList(std::string_view text, bool may_be_patterns) {
+  KeyList list;
+  for (const std::string_view item : SplitWords(WithoutQuotes(Trim(text)), ",")) {
+    const std::size_t equals = item.find('=');
+    std::string_view number = equals == item.npos ? "0" : Trim(item.substr(0, equals));
+    if (number.starts_with("db")) number.remove_prefix(2);
+    std::string escaped(Trim(equals == item.npos ? item : item.substr(equals + 1)));
+    if (number.empty() || escaped.empty()) continue;
+    const std::optional<int> database = ParseExact<int>(number);
+    if (!database || *database < 0) return absl::InvalidArgumentError("is not a list of keys, such as db2=jobs,mail");
+    for (char& c : escaped)
+      if (c == '+') c = ' ';
+    const std::string name = WithoutPercentEscapes(escaped);
+    if (may_be_patterns && name.find_first_of("*?[]^") != name.npos)
+      ++list.patterns;
+    else
+      list.keys.insert({*database, name});
+  }
+  return list;
+}

@@ -1,0 +1,208 @@
+// The exporter as a drop-in for redis_exporter: its settings, and the kinds of server that they may name.
+#include "exporters/redis-sentinel/usual_exporter.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "common/app/drop_in.h"
+#include "common/endpoint/machines.h"
+#include "exporters/redis-sentinel/config.h"
+#include "exporters/redis-sentinel/groups.h"
+#include "tests/exporters/redis-sentinel/single_server.h"
+#include "tests/support/files.h"
+#include "tests/support/scoped_variables.h"
+
+namespace usual_exporter_test {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+using Values = ScopedVariables::Values;
+
+struct Read {
+  explicit Read(const Values& values) {
+    unsetenv("REDIS_PASSWORD_FILE");  // Other tests set it.
+    const ScopedVariables variables(values);
+    const auto usual = RedisExporter().configuration();
+    error = std::string(usual.status().message());
+    if (!usual.ok()) return;
+    warnings = usual->warnings;
+    Fields fields = Fields::FromText("(environment)", usual->yaml);
+    config = ReadDeployments(fields).value().at(0);
+    Fields again = Fields::FromText("(environment)", usual->yaml);
+    EXPECT_THAT(usual->targets, ElementsAre(LoadDeployments(again, {}).value().at(0).probes().at(0).name));
+  }
+  std::string Login() const { return config.node.user + "/" + config.node.password.Read().value(); }
+
+  std::string error;
+  std::vector<std::string> warnings;
+  DeploymentConfig config;
+};
+
+TEST(RedisDropIn, AcceptsEveryFormOfTheAddress) {
+  const std::vector<std::pair<std::string, std::string>> forms = {{"cache", "cache:6379"},
+                                                                  {" cache:6380 ", "cache:6380"},
+                                                                  {"redis://cache", "cache:6379"},
+                                                                  {"redis://cache:6380/3?protocol=3", "cache:6380"},
+                                                                  {"redis://cache:/", "cache:6379"},
+                                                                  {"REDIS://my_cache", "my_cache:6379"},
+                                                                  {"valkey://cache", "cache:6379"},
+                                                                  {"tcp://cache:6380", "cache:6380"},
+                                                                  {"\"redis://cache:6380\"", "cache:6380"},
+                                                                  {"'cache:6380'", "cache:6380"},
+                                                                  {"redis://[::1]:6380", "[::1]:6380"},
+                                                                  {":6380", "localhost:6380"},
+                                                                  {"redis://", "localhost:6379"},
+                                                                  {"unix:///run/a@b.sock", "/run/a@b.sock"},
+                                                                  {"/run/redis.sock", "/run/redis.sock"}};
+  for (auto& [text, server] : forms) {
+    const Read read(Values{{"REDIS_ADDR", text}});
+    ASSERT_EQ(read.error, "") << text;
+    EXPECT_EQ(ToText(read.config.drop_in_server.value()), server);
+    EXPECT_FALSE(read.config.node.stream.tls) << text;
+  }
+  EXPECT_EQ(ToText(Read(Values{}).config.servers.at(0)), "localhost:6379");
+}
+
+TEST(RedisDropIn, NamesTheDeploymentAfterItsServer) {
+  EXPECT_EQ(Read(Values{{"REDIS_ADDR", "redis://cache:6379"}}).config.name, "cache");
+  EXPECT_EQ(Read(Values{{"REDIS_ADDR", "cache:6380"}}).config.name, "cache:6380");
+  EXPECT_EQ(Read(Values{{"REDIS_ADDR", "localhost"}}).config.name, HostName());
+}
+
+TEST(RedisDropIn, ErrorsNameTheVariableAndRepeatNoSecret) {
+  for (const char* text : {"", "\"\"", "http://:hunter2@cache", "redis://:hunter2@cache:port", "a:1,b:2",
+                           "redis://:hunter2", "redis://:hunter2@a,redis://:hunter2@b"}) {
+    const Read read(Values{{"REDIS_ADDR", text}});
+    EXPECT_THAT(read.error, HasSubstr("REDIS_ADDR")) << text;
+    EXPECT_THAT(read.error, Not(HasSubstr("hunter2")));
+  }
+  EXPECT_THAT(Read(Values{{"REDIS_ADDR", ""}}).error, HasSubstr("/discovery"));
+  for (const char* name : {"REDIS_PASSWORD_FILE", "REDIS_EXPORTER_CONNECTION_TIMEOUT", "REDIS_EXPORTER_CHECK_KEYS"})
+    EXPECT_THAT(Read(Values{{name, "/no=such"}}).error, HasSubstr(name));
+}
+
+TEST(RedisDropIn, TakesTheLoginFromTheUrlBeforeTheVariables) {
+  const std::vector<std::pair<Values, std::string>> cases = {
+      {{{"REDIS_ADDR", "redis://app:p%40ss$@cache"}, {"REDIS_USER", "u"}, {"REDIS_PASSWORD", "p"}}, "app/p@ss$"},
+      {{{"REDIS_ADDR", "redis://:a@b/c#100%@cache/1"}}, "/a@b/c#100%"},
+      {{{"REDIS_ADDR", "redis://:secret@cache"}, {"REDIS_USER", "u"}}, "u/secret"},
+      {{{"REDIS_ADDR", "redis://secret@cache"}}, "/secret"},
+      {{{"REDIS_ADDR", "redis://app@cache"}, {"REDIS_PASSWORD", "p"}}, "app/p"},
+      {{{"REDIS_ADDR", "redis://:@cache"}, {"REDIS_PASSWORD", "${x}, 'y"}}, "/${x}, 'y"},
+      {{{"REDIS_PASSWORD", "p"}, {"REDIS_PASSWORD_FILE", "/missing"}}, "/p"},
+      {{{"REDIS_USER", "default"}, {"REDIS_PASSWORD", ""}}, "/"}};
+  for (auto& [values, login] : cases) EXPECT_EQ(Read(values).Login(), login);
+}
+
+TEST(RedisDropIn, ReadsAPlainPasswordFileOrAMap) {
+  const TemporaryDirectory directory;
+  const std::string file = directory / "passwords";
+  const auto read = [&](const std::string& text, const std::string& user = "") {
+    std::ofstream(file) << text;
+    return Read(Values{{"REDIS_ADDR", "cache:6379"}, {"REDIS_USER", user}, {"REDIS_PASSWORD_FILE", file}});
+  };
+  EXPECT_EQ(read("{plain\n").Login(), "/{plain");
+  EXPECT_EQ(read("12345").Login(), "/12345");
+  const std::string map = R"({"redis://app@cache:6379": "a", "redis://cache": "b", "redis://cache:6380": "c"})";
+  EXPECT_EQ(read(map).Login(), "/b");
+  EXPECT_EQ(read(map, "app").Login(), "app/a");
+  for (const char* text : {R"({"redis://other:6379": "c"})", ""}) {
+    EXPECT_EQ(read(text).Login(), "/");
+    EXPECT_THAT(read(text).warnings, ElementsAre(HasSubstr("has no password")));
+  }
+}
+
+TEST(RedisDropIn, UsesTlsOnlyForItsSchemes) {
+  Values values = {{"REDIS_ADDR", "valkeys://cache"},
+                   {"REDIS_EXPORTER_TLS_CA_CERT_FILE", "/ca.pem"},
+                   {"REDIS_EXPORTER_SKIP_TLS_VERIFICATION", "True"}};
+  const DeploymentConfig config = Read(values).config;
+  EXPECT_EQ(config.node.stream.tls.value().ca_file, "/ca.pem");
+  EXPECT_EQ(config.node.stream.tls.value().verify, TlsOptions::Verify::kNone);
+  EXPECT_EQ(config.sentinel, config.node);
+  EXPECT_EQ(Read(Values{{"REDIS_ADDR", "rediss://cache"}}).config.node.stream.tls, TlsOptions());
+  values["REDIS_ADDR"] = "redis://cache";
+  EXPECT_FALSE(Read(values).config.node.stream.tls);
+}
+
+TEST(RedisDropIn, ReadsKeysAndTheTimeout) {
+  const Read read(Values{{"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "db2=jobs, 3=a%2Cb,,db1%3Dx"},
+                         {"REDIS_EXPORTER_CHECK_KEYS", "celery,db0=user:*"},
+                         {"REDIS_EXPORTER_CONNECTION_TIMEOUT", "1m30s"}});
+  EXPECT_EQ(read.config.keys, (std::set<WatchedKey>{{2, "jobs"}, {3, "a,b"}, {0, "db1=x"}, {0, "celery"}}));
+  EXPECT_THAT(read.warnings, testing::Contains(HasSubstr("the patterns in REDIS_EXPORTER_CHECK_KEYS are ignored")));
+  EXPECT_EQ(read.config.drop_in_timeout, 90s);
+  EXPECT_EQ(Read(Values{}).config.drop_in_timeout, 15s);
+  EXPECT_THAT(Read(Values{}).warnings, IsEmpty());
+}
+
+TEST(RedisDropIn, ScrapeAcceptsOnlyItsOwnServer) {
+  const ScopedVariables variables(Values{{"REDIS_ADDR", "redis://:secret@cache"}});
+  for (const char* target : {"cache", "CACHE:6379", "redis://cache:6379"})
+    EXPECT_TRUE(RedisExporter().is_monitored(target)) << target;
+  for (const char* target : {"", "cache:6380", "redis://cache@other", "other"})
+    EXPECT_FALSE(RedisExporter().is_monitored(target)) << target;
+}
+
+TEST(RedisDropIn, NamesWhatChangesTheScrapeAndLeavesOurOwnFlags) {
+  Exporter exporter;
+  exporter.replaces = RedisExporter();
+  const auto split = TakeUsualFlags(exporter, {"exporter", "--check-config", "--basic-auth-username", "u", "-debug",
+                                               "--tls-server-cert-file=/c", "--namespace=x", "--log.level=info"});
+  EXPECT_THAT(split.value().own, ElementsAre("exporter", "--check-config", "--log.level=info"));
+  EXPECT_THAT(split.value().flag_warnings, ElementsAre(HasSubstr("WITHOUT A PASSWORD"), HasSubstr("--log.level"),
+                                                       HasSubstr("PLAIN HTTP"), HasSubstr("always begin with redis_")));
+  EXPECT_THAT(std::string(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).status().message()),
+              HasSubstr("REDIS_PASSWORD"));
+}
+
+Replay DropInAt(const std::string& server) {
+  DeploymentOptions options = WithoutSentinel({server});
+  options.drop_in_server = Address(server);
+  return Replay(options);
+}
+
+TEST(RedisDropIn, WatchesASentinelAtAnyPortAsOne) {
+  const std::string server = "10.88.0.11:5000";
+  Replay replay = DropInAt(server);
+  for (double t = 1; t < 6; ++t) replay.Step(NodeFailed(t, t + 0.01, server));
+  RedisEvidence poll = NodeFailed(6, 6.01, server, absl::FailedPreconditionError("a Sentinel"));
+  std::get<NodeLook>(poll.seen).is_sentinel = true;
+  replay.Step(poll);
+  EXPECT_THAT(replay.deployment.sentinels(), ElementsAre(server));
+  EXPECT_THAT(replay.deployment.sets(), IsEmpty());
+  for (const std::string& sentinel : {server, kSentinels[1], kSentinels[2]})
+    replay.Step(SentinelEvidence(7, 7.01, sentinel, {ViewOf(sentinel, k1)}));
+  EXPECT_EQ(replay.deployment.AnnouncedMaster("mymaster"), k1);
+  EXPECT_FALSE(replay.deployment.options().redis_nodes);
+}
+
+TEST(RedisDropIn, WatchesANodeAtThePortOfSentinelsAsOne) {
+  const std::string server = "10.88.0.11:26379";
+  Replay replay = DropInAt(server);
+  EXPECT_THAT(replay.deployment.sentinels(), ElementsAre(server));
+  RedisEvidence poll = SentinelEvidence(1, 1.01, server, {});
+  poll.seen = SentinelLook{
+      .sentinel = server, .status = absl::FailedPreconditionError("a node"), .info = {}, .views = {}, .is_node = true};
+  replay.Step(poll);
+  for (double t = 2; t < 6; ++t) replay.Step(NodeEvidence(t, t + 0.01, server, MasterInfo()));
+  EXPECT_THAT(replay.deployment.sentinels(), IsEmpty());
+  EXPECT_EQ(replay.Status().now.grade, Grade::kGood);
+}
+
+TEST(RedisDropIn, JudgesAnIdleClusterNodeByTheStateOfItsCluster) {
+  SingleServer server;
+  server.info.cluster_enabled = true;
+  for (const bool is_ok : {true, false}) {
+    server.info.cluster_ok = is_ok;
+    server.Run(6);
+    EXPECT_EQ(server.Faults(), is_ok ? "" : "cluster outage RedisNoMaster");
+  }
+}
+
+}  // namespace usual_exporter_test
