@@ -636,7 +636,7 @@ groups:
           component: dns
           site: all
         annotations:
-          summary: "DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective"
+          summary: "{{ $labels.service }}: down for at least {{ $value | humanizeDuration }}, longer than the objective"
           description: >-
             An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and no
             name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for reporting.

@@ -341,7 +341,7 @@ RULES: list[Rule] = [
               max_over_time(pihole:none_resolves_seconds[70m]) >= on () group_left () max(pihole:rto_objective_seconds)
             )""",
         summary="""
-            DNS: down for at least {{ $value | humanizeDuration }}, longer than the objective""",
+            {{ $labels.service }}: down for at least {{ $value | humanizeDuration }}, longer than the objective""",
         description="""
             An outage that is ongoing, or ended within the last hour, exceeded the recovery time objective of DNS, and
             no name resolved for longer than that objective. If it is ongoing, follow PiholesDown. This alert is for

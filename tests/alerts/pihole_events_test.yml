@@ -38,7 +38,7 @@ tests:
           - exp_labels: {service: dns, scope: all, severity: warning, priority: P2, component: dns,
                          site: all}
             exp_annotations:
-              summary: "DNS: down for at least 5m 15s, longer than the objective"
+              summary: "dns: down for at least 5m 15s, longer than the objective"
       - {eval_time: 11m, alertname: PiholeRtoMissed}
     promql_expr_test:
       - eval_time: 6m
@@ -104,7 +104,7 @@ tests:
           - exp_labels: {service: dns, scope: all, severity: warning, priority: P2, component: dns,
                          site: all}
             exp_annotations:
-              summary: "DNS: down for at least 6m 30s, longer than the objective"
+              summary: "dns: down for at least 6m 30s, longer than the objective"
       - {eval_time: 71m, alertname: PiholeRtoMissed}
     promql_expr_test:
       - eval_time: 66m
