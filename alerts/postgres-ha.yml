@@ -1198,6 +1198,21 @@ groups:
             )
           )
 
+      # A site should have several members, or its only member has streamed to a standby that is not configured.
+      - record: postgres:sites_expecting_standby
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
+          or (
+            max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
+            and on (namespace, env, environment, team, pg_cluster) label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="standby_gone",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+          )
+
       - record: postgres:failed_machine:postgres_no_failover_candidate
         expr: >-
           label_replace(
@@ -1223,7 +1238,6 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
-      # The only member has streamed to a standby that is not configured.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
@@ -1237,26 +1251,17 @@ groups:
                 ) == 1
               )
               and (
-                max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
+                (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
                 or (
                   max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                   and on (namespace, env, environment, team, pg_cluster) (
-                    (
-                      max by (namespace, env, environment, team, pg_cluster) (
-                        postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                        unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                          postgres_ha_patroni_role{role="standby_leader"} == 1
-                        )
+                    max by (namespace, env, environment, team, pg_cluster) (
+                      postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                      unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                        postgres_ha_patroni_role{role="standby_leader"} == 1
                       )
-                      unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                     )
-                    or label_replace(
-                      label_replace(
-                        ha_cause_level_info{service="postgres",cause="standby_gone",exported_service=""},
-                        "pg_cluster", "$1", "scope", "(.+)"
-                      ),
-                      "member", "$1", "who", "(.+)"
-                    )
+                    unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                   )
                 )
               )
@@ -1522,6 +1527,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       - alert: PostgresHungPostmaster
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1571,9 +1579,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
       - record: postgres:etcd_healthy:count
         expr: >-
@@ -2663,7 +2668,6 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
-      # The only member has streamed to a standby that is not configured.
       - alert: PostgresStandbyMissing
         expr: >-
           (
@@ -2698,27 +2702,18 @@ groups:
                     ) == 1
                   )
                   and (
-                    max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 1
+                    postgres:sites_expecting_standby
                     or (
                       max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                       and on (namespace, env, environment, team, pg_cluster) (
-                        (
-                          max by (namespace, env, environment, team, pg_cluster) (
-                            postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                            unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                              postgres_ha_patroni_role{role="standby_leader"} == 1
-                            )
-                          )
-                          unless on (namespace, env, environment, team, pg_cluster) (
-                            postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                        max by (namespace, env, environment, team, pg_cluster) (
+                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                            postgres_ha_patroni_role{role="standby_leader"} == 1
                           )
                         )
-                        or label_replace(
-                          label_replace(
-                            ha_cause_level_info{service="postgres",cause="standby_gone",exported_service=""},
-                            "pg_cluster", "$1", "scope", "(.+)"
-                          ),
-                          "member", "$1", "who", "(.+)"
+                        unless on (namespace, env, environment, team, pg_cluster) (
+                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
                         )
                       )
                     )

@@ -508,8 +508,13 @@ RULES: list[Rule] = [
               unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1
             )
             unless on (pg_cluster) postgres:sites_without_standby"""),
-    define("postgres:lost_unlisted_standby", members_with('cause="standby_gone"'),
-           why="The only member has streamed to a standby that is not configured."),
+    record(
+        "postgres:sites_expecting_standby",
+        why="A site should have several members, or its only member has streamed to a standby that is not configured.",
+        expr=f"""
+            max by (pg_cluster, target_site) (postgres_ha_expected_members) > 1
+            or
+            max by (pg_cluster, target_site) (postgres_ha_expected_members) and on (pg_cluster) {members_with('cause="standby_gone"')}"""),
     define(
         "postgres:failover_candidates:fresh",
         why="""
@@ -519,10 +524,9 @@ RULES: list[Rule] = [
             max by (pg_cluster, target_site) (fresh(postgres_ha_patroni_failover_candidates))
             and on (pg_cluster, target_site) postgres:member_writable:fresh == 1
             and on (pg_cluster, target_site) (
-              max by (pg_cluster, target_site) (postgres_ha_expected_members) > 1
+              postgres:sites_expecting_standby
               or
-              max by (pg_cluster, target_site) (postgres_ha_expected_members)
-              and on (pg_cluster) (postgres:own_replicas or postgres:lost_unlisted_standby)
+              max by (pg_cluster, target_site) (postgres_ha_expected_members) and on (pg_cluster) postgres:own_replicas
             )"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,

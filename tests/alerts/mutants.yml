@@ -112,7 +112,7 @@
 - {rule: "postgres:failover_candidates:fresh", alert: PostgresNoFailoverCandidate,
    name: the other site's, old: "and on (pg_cluster, target_site) postgres:member_writable:fresh == 1",
    new: ""}
-- {rule: "postgres:failover_candidates:fresh", alert: PostgresNoFailoverCandidate,
+- {rule: "postgres:sites_expecting_standby", alert: PostgresNoFailoverCandidate,
    name: a site of one member, old: "> 1", new: ">= 1"}
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: a standby cluster has none to promote here,
    old: 'unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1', new: ""}
