@@ -93,6 +93,8 @@ absl::StatusOr<GivenSources> ReadSourceInParts() {
 }
 
 absl::StatusOr<GivenSources> ReadGivenSources(Warnings& warnings) {
+  if (!IsSet("DATA_SOURCE_NAME") && !IsSet("DATA_SOURCE_URI") && !IsSet("DATA_SOURCE_URI_FILE"))
+    return absl::InvalidArgumentError("a flag of postgres_exporter is given, but no server: set DATA_SOURCE_NAME");
   if (!IsSet("DATA_SOURCE_NAME")) return ReadSourceInParts();
   for (const std::string part : kPartsOfDataSource)
     if (IsSet(part)) warnings.push_back(part + " is ignored, because DATA_SOURCE_NAME is set");
@@ -195,6 +197,7 @@ std::vector<std::string> DiscoveredDatabases() {
 // One server, which several connection strings may name with different databases. The first gives the login.
 struct UsualServer {
   DataSource login;
+  std::string cluster;
   std::vector<std::string> databases;
 
   std::string member() const { return ToText({login.host, login.port}); }
@@ -204,11 +207,13 @@ std::vector<UsualServer> GroupByServer(const std::vector<DataSource>& sources) {
   std::vector<UsualServer> servers;
   for (const DataSource& given : sources) {
     const DataSource source = WithDefaults(given);
-    auto server = std::ranges::find_if(
-        servers, [&](const UsualServer& known) { return ClusterNameOf(known.login) == ClusterNameOf(source); });
-    if (server == servers.end()) server = servers.insert(server, {source, DiscoveredDatabases()});
+    auto server =
+        std::ranges::find_if(servers, [&](const UsualServer& known) { return known.cluster == ClusterNameOf(source); });
+    if (server == servers.end())
+      server = servers.insert(server, {source, ClusterNameOf(source), DiscoveredDatabases()});
     server->databases.push_back(source.database);
   }
+  if (IsSet("PATRONI_SCOPE")) servers.at(0).cluster = VariableText("PATRONI_SCOPE");
   return servers;
 }
 
@@ -223,7 +228,7 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
   const std::string member =
       MapOf({entry("name", server.member()), entry("host", login.host), "port: " + std::to_string(login.port)});
   // Nothing tells how far away the server is, so the polls wait as long as for another site.
-  return MapOf({entry("name", ClusterNameOf(login)), ListOf("members", {member}), entry("user", login.user), password,
+  return MapOf({entry("name", server.cluster), ListOf("members", {member}), entry("user", login.user), password,
                 entry("database", login.database), entry("sslmode", login.sslmode),
                 entry("sslrootcert", login.sslrootcert), entry("sslcert", login.sslcert), entry("sslkey", login.sslkey),
                 "query_timeout: 2s", "table_statistics: " + QuotedList(server.databases), probe});
@@ -242,7 +247,7 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
   std::vector<std::string> targets;
   for (const UsualServer& server : GroupByServer(given->sources)) {
     clusters.push_back(ClusterYaml(server, given->password_file, probe));
-    const std::string target = ClusterNameOf(server.login) + "/" + server.member();
+    const std::string target = server.cluster + "/" + server.member();
     // The series of two servers would collide on one page.
     if (targets.empty())
       targets.push_back(target);
@@ -284,6 +289,7 @@ UsualExporter PostgresExporter() {
        {kObeyed, "DATA_SOURCE_USER_FILE"},
        {kSecret, "DATA_SOURCE_PASS"},
        {kObeyed, "DATA_SOURCE_PASS_FILE"},
+       {kObeyed, "PATRONI_SCOPE"},
        {kListenAddress, "PG_EXPORTER_WEB_LISTEN_ADDRESS", "web.listen-address"},
        {kMetricsPath, "PG_EXPORTER_WEB_TELEMETRY_PATH", "web.telemetry-path"},
        {kObeyed, "PG_EXPORTER_AUTO_DISCOVER_DATABASES", "auto-discover-databases", "", true},
@@ -306,5 +312,9 @@ UsualExporter PostgresExporter() {
        {kIgnored, "PGCONNECT_TIMEOUT", "", "a scrape waits for at most 8 s"},
        {kIgnored, "PG_EXPORTER_*"},
        {kIgnored, "DATA_SOURCE_*"}});
-  return {.name = "postgres_exporter", .port = 9187, .settings = settings, .configuration = ReadUsualConfiguration};
+  return {.name = "postgres_exporter",
+          .port = 9187,
+          .settings = settings,
+          .configuration = ReadUsualConfiguration,
+          .config_keys = {"auth_modules"}};
 }

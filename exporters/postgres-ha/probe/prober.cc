@@ -336,6 +336,7 @@ absl::Status PostgresProber::Probe(const Deadline& deadline, ProbePage& out) {
   absl::Status denial;
   for (auto& [collector, status] : results.ok() ? AddResults(*results, limit, out) : Collectors()) {
     out.Add(kCollectorSuccess, {{"collector", collector}}, status.ok());
+    if (collector == "wal" && !may_list_wal_) continue;  // The status page reports a role without pg_monitor.
     (absl::IsPermissionDenied(status) ? denial : error).Update(status);
   }
 

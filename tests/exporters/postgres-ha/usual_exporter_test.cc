@@ -168,6 +168,15 @@ TEST_F(PostgresDropIn, NamesWhatItDoesNotServe) {
   EXPECT_THAT(warnings, testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("sql_exporter"))));
 }
 
+TEST_F(PostgresDropIn, TheClusterCanBeNamed) {
+  Configure({{"DATA_SOURCE_NAME", "host=postgres"}, {"PATRONI_SCOPE", "shop"}});
+  EXPECT_THAT(usual_.targets, ElementsAre("shop/postgres:5432"));
+}
+
+TEST_F(PostgresDropIn, FlagsWithoutAServerAreAnError) {
+  EXPECT_THAT(std::string(PostgresExporter().configuration().status().message()), HasSubstr("set DATA_SOURCE_NAME"));
+}
+
 TEST_F(PostgresDropIn, PghostAloneIsNamed) {
   Set({{"PGHOST", "db"}});
   Fields fields = Fields::FromText("(no file)", "");
