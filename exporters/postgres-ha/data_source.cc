@@ -189,7 +189,7 @@ absl::StatusOr<LibpqText> RewriteForLibpq(std::string_view text, bool needs_sche
 
 absl::StatusOr<std::vector<DataSource>> ParseDataSources(std::string_view text, bool needs_scheme) {
   std::vector<DataSource> sources;
-  for (std::string_view one : SplitDataSources(WithoutOuterQuotes(text))) {
+  for (std::string_view one : SplitDataSources(Trim(WithoutOuterQuotes(text), ","))) {
     const auto rewritten = RewriteForLibpq(one, needs_scheme);
     if (!rewritten.ok()) return rewritten.status();
     auto source = ParseByLibpq(*rewritten);

@@ -61,7 +61,7 @@ TEST(DataSource, OnlyTheUriVariableMayLackTheScheme) {
 
 TEST(DataSource, CommasSeparateSeveral) {
   EXPECT_EQ(Parsed("postgresql://a/one?sslmode=disable, postgres://b/two"), "||a|0|one|disable\n||b|0|two|");
-  EXPECT_EQ(Parsed("port=5432,port=6432"), "|||5432||\n|||6432||");
+  EXPECT_EQ(Parsed("port=5432,port=6432,"), "|||5432||\n|||6432||");
 }
 
 TEST(DataSource, AnEmptyValueDoesNotSwallowThePassword) {
