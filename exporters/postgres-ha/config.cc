@@ -74,6 +74,7 @@ DataSetOptions& DataSetOf(std::vector<DataSetOptions>& all, const std::string& n
 // How often to look, and how long to wait.
 struct Pacing {
   Duration deadline, interval, route_interval, canary_interval, heartbeat_interval;
+  std::optional<Duration> lone_interval;
 };
 
 Pacing ReadPacing(Fields& top, Fields& defaults) {
@@ -81,6 +82,7 @@ Pacing ReadPacing(Fields& top, Fields& defaults) {
   Pacing p;
   p.deadline = defaults.Time("query_timeout", kLocalDeadline, 50ms, 10s);
   p.interval = watch.Time("interval", 250ms, 50ms, 1h);
+  if (!watch.Has("interval")) p.lone_interval = 1s;
   p.route_interval = watch.Time("route_interval", 5s, 250ms, 1h);
   p.canary_interval = watch.Time("canary_interval", 15s, 0s, 1h);
   if (p.canary_interval > 0s && p.canary_interval < 1s)
@@ -284,6 +286,7 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
     set.rpo_objective_seconds = rpo;
     set.objectives = further;
     set.forget_after = forget_after;
+    set.lone_interval = pacing.lone_interval;
     set.anchors = anchors;
   }
   if (all.empty()) fields.Error("clusters", "needs at least one cluster");

@@ -127,6 +127,8 @@ struct DataSetOptions {
   std::string name;                   // label pg_cluster
   std::vector<SiteOptions> sites;
   Duration forget_after{};
+  // Replaces look_interval for a single server that streams to no standby. Absent if watch.interval is given.
+  std::optional<Duration> lone_interval;
   double rto_objective_seconds = 0, rpo_objective_seconds = 0;
   Objectives objectives;
   std::vector<std::string> anchors;   // host:port that answer as long as our own network works

@@ -88,7 +88,7 @@ Next PostgresEye::Look(const Deadline& due) {
   const int session = session_.connection().open() ? session_.connection().sessions() : 0;
   const bool listen = !standby_ && session_.connection().owns_session() && session != listening_;
   if (listen) listening_ = session;
-  const bool waits = !standby_ && session != 0 && begin - waits_asked_ >= kWaitsInterval;
+  const bool waits = !standby_ && session != 0 && begin >= waits_due_;
   std::vector<std::vector<Statement>> more;
   if (waits) more.push_back({kWaits});
   if (listen) more.push_back({kListen});
@@ -97,18 +97,21 @@ Next PostgresEye::Look(const Deadline& due) {
   if (asks_name) more.push_back({kOwnName});
   // A server that misses its polls is not given more work.
   const bool responded = session != 0 && session_.connection().answer() == Answer::kAnswered;
-  const bool activity = responded && begin - activity_asked_ >= kActivityInterval;
+  const bool activity = responded && begin >= activity_due_;
   const std::size_t first_activity_answer = more.size();
   if (activity) {
     more.push_back(ActivityStatements());
-    activity_asked_ = begin;
+    activity_due_ = NextMoment(begin, kActivityInterval);
   }
   const bool logins = activity && distrusted_;
   if (logins) more.push_back({kLogins});
   auto answers = session_.SeeAnd(more, deadline, look);
   const absl::Status status = answers.status();
   if (status.ok()) standby_ = look.in_recovery;
-  if (status.ok() && waits) look.commits = ToWaiters(answers->at(0)), waits_asked_ = begin;
+  if (status.ok() && waits) {
+    look.commits = ToWaiters(answers->at(0));
+    waits_due_ = NextMoment(begin, kWaitsInterval);
+  }
   if (status.ok() && activity) look.activity = ReadActivity(std::span(*answers).subspan(first_activity_answer));
   if (logins && look.activity && answers->back().ok() && !answers->back()->rows.empty())
     look.activity->logins = ToInteger(answers->back()->rows[0].at(0));
@@ -127,18 +130,24 @@ Next PostgresEye::Look(const Deadline& due) {
   RenewSharedSession(begin);
   distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
 
-  const auto [fast, has_leader] = board_->With([&](const DataSet& d) {
-    return std::pair(d.PollsFast(member_, Clock::now()),
-                     d.history().leader() != member_ && d.postgres().state() == OutageWatch::State::kUp);
+  const bool has_leader = board_->With([&](const DataSet& d) {
+    return d.history().leader() != member_ && d.postgres().state() == OutageWatch::State::kUp;
   });
   // A server that starts or stops logs each attempt, and no outage ends with it while another one leads.
   if (look.answer == Answer::kStarting && has_leader) session_.connection().BackOff(1s);
   // A session that breaks is seen at once: the server's last words wake the eye.
   Connection& connection = session_.connection();
   int fd = connection.open() ? connection.fd() : -1;
-  const Duration pause = fast ? std::min(interval_, kFastInterval) : interval_;
-  const Instant next = pause == interval_ ? NextMoment(begin, pause) : begin + pause;
-  return {status, next, fd, POLLIN, true, session_.asks_again()};
+  return {status, NextPoll(look, begin), fd, POLLIN, true, session_.asks_again()};
+}
+
+Instant PostgresEye::NextPoll(const SqlLook& look, Instant begin) const {
+  const auto [fast, lone_interval] = board_->With([&](const DataSet& d) {
+    return std::pair(d.PollsFast(member_, Clock::now()), d.LoneInterval(Clock::now()));
+  });
+  if (fast && interval_ > kFastInterval) return begin + kFastInterval;
+  // The verdict may not have received a failed poll yet.
+  return NextMoment(begin, look.answer == Answer::kAnswered ? lone_interval.value_or(interval_) : interval_);
 }
 
 // Only a login reveals a smart shutdown. If the canary makes too few, this one stands in while the server has no other

@@ -10,11 +10,11 @@
 #include "exporters/postgres-ha/eyes/size_survey.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
-// The eye on one PostgreSQL server: one kept connection, looked through every 250 ms with one
+// The eye on one PostgreSQL server: one kept connection, looked through at each poll with one
 // prepared statement, and asked for details at a scrape, with such a look, in one round trip. Without scrapes, it asks for them by itself.
 class PostgresEye : public Collector {
  public:
-  // Looks come every `interval`, and faster when the board says so. A collection takes no longer than
+  // Looks come every `interval`, and faster or slower when the board says so. A collection takes no longer than
   // `patience`: the server may have frozen, and the looks must go on.
   PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
               Duration interval, Duration patience);
@@ -27,6 +27,7 @@ class PostgresEye : public Collector {
                                         const std::function<void(const Responses&, SqlLook&)>& read);
   absl::StatusOr<Responses> ReadDetails(bool standby, const Deadline& deadline);
   void ReadWhatIsDue(const SqlLook& look, const Deadline& deadline);
+  Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
@@ -43,7 +44,7 @@ class PostgresEye : public Collector {
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
   bool distrusted_ = false;  // It is read after a poll, because the wait for the board is no part of one.
-  Instant waits_asked_ = Instant(), activity_asked_ = Instant(), details_due_ = Instant();
+  Instant waits_due_ = Instant(), activity_due_ = Instant(), details_due_ = Instant();
   std::string own_name_;
   int named_session_ = 0;  // The session in which the server reported that name.
   std::optional<Instant> renew_at_;  // Set while another member leads to the same server.

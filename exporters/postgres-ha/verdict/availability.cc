@@ -80,6 +80,8 @@ void Availability::Configure(const DataSetOptions& options) {
   has_foreign_upstream_ = false;
 }
 
+void Availability::AdoptInterval(const DataSetOptions& options) { service_.Configure(WriteServiceOptions(options)); }
+
 void Availability::ObserveContact(Instant poll_begin) {
   if (last_contact_ < poll_begin) last_contact_ = poll_begin;
 }

@@ -20,6 +20,7 @@ class Availability {
 
   explicit Availability(const DataSetOptions& options);
   void Configure(const DataSetOptions& options);
+  void AdoptInterval(const DataSetOptions& options);  // Unlike Configure(), it forgets nothing.
 
   // Any response proves that the exporter's own network worked when its poll began.
   void ObserveContact(Instant poll_begin);

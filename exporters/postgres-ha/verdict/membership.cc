@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/verdict/membership.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/endpoint/host_port.h"
 #include "exporters/postgres-ha/verdict/feeds.h"
@@ -61,6 +62,20 @@ std::vector<MemberId> Membership::Configure(DataSetOptions options) {
   ExpandNames(Instant());
   ++revision_;
   return removed;
+}
+
+bool Membership::IsAlone() const {
+  if (options_.sites.size() != 1 || members_.size() != 1) return false;
+  const Activity* activity = members_.begin()->second.activity.Last();
+  return activity != nullptr && activity->senders.empty();
+}
+
+bool Membership::AdaptInterval() {
+  const Duration usual = configured_.sites.front().look_interval;
+  const Duration interval = IsAlone() ? options_.lone_interval.value_or(usual) : usual;
+  if (std::exchange(options_.sites.front().look_interval, interval) == interval) return false;
+  for (auto& [id, member] : members_) member.poll.fresh_for = FreshFor(options_, id.site);
+  return true;
 }
 
 ClusterIdentity::Change Membership::ObserveSql(const MemberId& id, const SqlLook& look, PollTime time,

@@ -59,12 +59,18 @@ class Membership {
   std::map<std::string, PatroniLook> SplitBySite(const std::string& polled_site, PatroniLook look);
 
   const DataSetOptions& configured() const { return configured_; }
-  const DataSetOptions& options() const { return options_; }  // Its etcd endpoints are those of EtcdUrls().
+  // Its etcd endpoints are those of EtcdUrls(), and its poll interval is that of AdaptInterval().
+  const DataSetOptions& options() const { return options_; }
   const ServerNames& names() const { return names_; }
   const Members& all() const { return members_; }
   const PatroniLists& lists() const { return lists_; }
   const ClusterIdentity& identity() const { return identity_; }
   int revision() const { return revision_; }  // Grows when the set of addresses to poll changes.
+
+  // Whether the data set is a single server, which has reported that it streams to no standby.
+  bool IsAlone() const;
+  // Applies DataSetOptions::lone_interval while that is so. Returns whether the interval has changed.
+  bool AdaptInterval();
 
   // The members of such a site have no address, unless one is configured. See AnnouncedAddresses.
   bool HasAmbiguousAddresses(const std::string& site) const { return ambiguous_sites_.contains(site); }

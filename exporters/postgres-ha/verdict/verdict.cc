@@ -139,6 +139,16 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   discovered_.Expire(e.end);
   expected_.Expire(e.end);
   pace_ = e.end < fast_until_ ? Pace::kFast : Pace::kCalm;
+  AdaptPolls();
+}
+
+// The eyes are woken when a standby appears, because they would sleep for the intervals of a single server.
+void DataSet::AdaptPolls() {
+  if (std::exchange(compared_members_, ComparesMembers()) != ComparesMembers()) ++looks_revision_;
+  if (!members_.AdaptInterval()) return;
+  availability_.AdoptInterval(options());
+  client_outages_.Configure(options());
+  ++looks_revision_;
 }
 
 void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) {
@@ -235,7 +245,10 @@ Instant DataSet::NextLogin(const LoginPace::Route& route, Instant last, Duration
 
 void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, const Now& now) {
   if (!round) return;
-  if (round->opened || round->closed || round->short_failure) PollFaster(end);
+  if (round->opened || round->closed || round->short_failure) {
+    PollFaster(end);
+    unsteady_until_ = end + kFastFor;
+  }
   if (round->opened || round->closed) aftermath_until_ = end + kFastFor;
   if (round->opened) outage_.Clear();
   if (postgres().open_outage())
@@ -274,6 +287,13 @@ bool DataSet::PollsFast(const MemberId& id, Instant now) const {
   const auto leader = members_.all().find(history_.leader());
   const bool leader_works = leader != members_.all().end() && leader->second.TakesWrites();
   return pace_ == Pace::kFast && (!leader_works || now < aftermath_until_) && !logins_.IsSlow(id, now);
+}
+
+std::optional<Duration> DataSet::LoneInterval(Instant now) const {
+  if (!members_.IsAlone() || now < unsteady_until_) return std::nullopt;
+  const auto& [id, member] = *members_.all().begin();
+  const bool works = member.Answers(now) && (member.sql->in_recovery || member.TakesWrites());
+  return works && !write_checks_.canaries.Fails(id, now) ? options().lone_interval : std::nullopt;
 }
 
 const SiteOptions& DataSet::LeadingSite() const {

@@ -45,7 +45,7 @@ class DataSet final : public ServiceVerdict {
   ClusterSnapshot Snapshot(const Now& now) const;
 
   Pace pace() const { return pace_; }
-  int looks_revision() const { return 0; }
+  int looks_revision() const { return looks_revision_; }
   int targets_revision() const { return members_.revision() + discovered_.revision() + backends_.revision(); }
 
   const DataSetOptions& options() const { return members_.options(); }
@@ -59,6 +59,9 @@ class DataSet final : public ServiceVerdict {
   Instant NextLogin(const LoginPace::Route& route, Instant last, Duration interval, Instant now) const;
   // Whether more polls of the member narrow any bounds: while the leader fails, and for a while after an outage.
   bool PollsFast(const MemberId& id, Instant now) const;
+  // The longer interval of a single server. Absent while its checks fail, and for a while after a failed poll.
+  std::optional<Duration> LoneInterval(Instant now) const;
+  bool ComparesMembers() const { return members_.all().size() > 1; }
   const Backends& backends() const { return backends_; }
   const FailoverHistory& history() const { return history_; }
   // Whether the member answered by SQL a moment ago: then what runs SQL elsewhere will not hang.
@@ -78,6 +81,7 @@ class DataSet final : public ServiceVerdict {
   void Observe(const Evidence& evidence, const RouteLook& look, const Now& now);
   void FinishRound(const Availability::RoundResult& round, Instant end, const Now& now);
   void PollFaster(Instant from);
+  void AdaptPolls();
   void ConfigureChecks(const DataSetOptions& options);
   void UpdateDiscovered();
   void UpdateBackends(Instant now);
@@ -113,7 +117,9 @@ class DataSet final : public ServiceVerdict {
   OutageExplanation outage_;
   std::optional<Instant> failover_ruled_out_since_;
   bool site_was_silent_ = false;
-  Instant fast_until_, aftermath_until_;
+  Instant fast_until_, aftermath_until_, unsteady_until_;
+  bool compared_members_ = false;
+  int looks_revision_ = 0;
   Pace pace_ = Pace::kCalm;
 };
 
