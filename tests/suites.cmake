@@ -129,6 +129,8 @@ checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-h
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc
   tests/exporters/postgres-ha/drop_in_test COMMAND ${tests}/exporters/postgres-ha/drop_in_test ${PROJECT_BINARY_DIR})
+checks(postgres-ha_cost servers exporters/postgres-ha/eyes tests/exporters/postgres-ha/cost_test
+  COMMAND ${tests}/exporters/postgres-ha/cost_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe release
   COMMAND ${tests}/exporters/postgres-ha/probe_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_probe_versions release COMMAND ${tests}/exporters/postgres-ha/probe_versions_test

@@ -61,6 +61,10 @@ Instant CanaryEye::NextLogin() const {
   return board_->With([&](const DataSet& d) { return d.logins().NextLogin(request, Clock::now()); });
 }
 
+bool CanaryEye::IsCompared() const {
+  return board_->With([](const DataSet& d) { return d.ComparesMembers(); });
+}
+
 void CanaryEye::NoteShutdown(const SqlLook& login) {
   if (login.answer == Answer::kAnswered) last_login_ = begun_;
   if (!IsShuttingDown(login.answer, login.error)) return;
@@ -79,16 +83,21 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   }
   SqlLook look;
   // A server in trouble is not given more work. After a slow login it has not been asked yet.
-  const bool describes = !in_trouble_ && !session_.connection().open();
-  auto statements = describes ? PropertyStatements() : std::vector<std::vector<Statement>>();
+  const bool is_compared = IsCompared();
+  const bool describes = is_compared && !in_trouble_ && !session_.connection().open();
+  if (session_.connection().shares_session()) properties_ = {};  // Each session of a pool has settings of its own.
+  auto statements = describes ? properties_.Statements() : std::vector<std::vector<Statement>>();
   statements.insert(statements.begin(), {kRoom});
-  auto answers = session_.SeeAnd(statements, deadline, look);
-  const auto properties = describes && answers.ok() ? ReadProperties(std::span(*answers).subspan(1)) : nullptr;
+  auto answers = heartbeat_interval_ > 0s ? session_.SeeAnd(statements, deadline, look)
+                                          : session_.SeeRoleAnd(statements, deadline, look);
+  PropertyReader::Result described;
+  if (describes && answers.ok()) described = properties_.Read(std::span(*answers).subspan(1));
+  owes_properties_ = answers.ok() && !in_trouble_ && (!is_compared || described.is_outdated);
   const absl::Status room = answers.ok() ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
   const bool disk_untested = answers.ok() && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
-  Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error, properties,
-                          disk_untested});
+  Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
+                          described.properties, disk_untested});
   NoteShutdown(look);
   // Given up after its minute, it begins anew with the next look.
   pending_ = look.answer == Answer::kTimeout && session_.connection().fd() >= 0;
@@ -123,7 +132,7 @@ absl::Status CanaryEye::Beat(const Deadline& deadline) {
 }
 
 Next CanaryEye::Sleep(absl::Status status) const {
-  Next next{std::move(status), NextLogin()};
+  Next next{std::move(status), owes_properties_ && IsCompared() ? Clock::now() : NextLogin()};
   if (pending_) {
     next.at = Clock::now() + kPendingInterval;
     next.fd = session_.connection().fd();
@@ -150,7 +159,8 @@ Next CanaryEye::Look(const Deadline& deadline) {
     beating_ = false;
     return {.status = {}, .at = now + kPendingInterval, .tried = false};
   }
-  if (pending_ || begun_ == Instant() || now >= NextLogin()) return Sleep(OpenNew(deadline));
+  const bool is_due = begun_ == Instant() || now >= NextLogin() || (owes_properties_ && IsCompared());
+  if (pending_ || is_due) return Sleep(OpenNew(deadline));
   if (beating_ && now >= beat_ + heartbeat_interval_) return Sleep(Beat(deadline));
   Next early = Sleep(absl::OkStatus());
   early.tried = false;

@@ -1,10 +1,10 @@
 #pragma once
 #include <memory>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "common/scrape/scrape.h"
+#include "exporters/postgres-ha/eyes/properties.h"
 #include "exporters/postgres-ha/eyes/session.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
@@ -13,7 +13,7 @@
 // not answered stays pending, is waited for once a second and counts as failing; no other is opened
 // beside it for a minute. It keeps quiet while the member's kept session is not answered either: that
 // is known, and one stuck session is enough for a frozen server. The new session also finds out whether the
-// server's disk has room, which nobody can read.
+// server's disk has room, which nobody can read, and reads its properties if there is a member to compare it with.
 //
 // With a heartbeat the session is kept until the next one is due, and commits now and then, while the
 // member takes writes: an empty logical message in the WAL (about 100 bytes, no table, no right but to
@@ -32,6 +32,7 @@ class CanaryEye : public Collector {
   void NoteShutdown(const SqlLook& login);
   void Post(Instant begin, decltype(Evidence::seen) seen);
   Instant NextLogin() const;
+  bool IsCompared() const;
   Next Sleep(absl::Status status) const;
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -39,15 +40,11 @@ class CanaryEye : public Collector {
   const std::string eye_;
   const Duration interval_, heartbeat_interval_;
   Session session_;
+  PropertyReader properties_;
+  bool owes_properties_ = false;  // The next session is due as soon as the server is compared.
   bool pending_ = false, beating_ = false, beat_hangs_ = false;
   bool in_trouble_ = false;  // when the present session was begun
   bool refused_ = false;  // the last session or commit, as everybody's is
   Instant begun_ = Instant(), beat_ = Instant();
   Instant last_login_ = Instant::min();
 };
-
-// What a server reports about itself, for the comparison of the leader with its successors. Each statement is a group
-// of its own. What the exporter's role may not read is left out without an error.
-std::vector<std::vector<Statement>> PropertyStatements();
-// Returns null if a statement failed, because a part would look like a difference.
-std::shared_ptr<const ReportedProperties> ReadProperties(std::span<const absl::StatusOr<Rows>> answers);

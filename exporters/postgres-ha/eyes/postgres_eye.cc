@@ -29,12 +29,13 @@ constexpr Statement kOwnName = {
     "select substring(setting from '(?:^|[ ?&])application_name *= *''?([A-Za-z0-9_.-]{1,63})(?:[ ''&]|$)')"
     " from pg_catalog.pg_settings where name = 'primary_conninfo'"};
 
+#define DISK_WAITS "('walsync', 'walwrite', 'walwritelock', 'walinitsync', 'walinitwrite')"
 // Who waits for a synchronous standby or for the disk of the WAL (whose names changed in version 17), and how far both
 // are. As many standbys as commits ask for have the n-th largest position. And to whom it streams. Functions, because views read catalogs.
 constexpr Statement kWaits = {
     "waits",
     "select coalesce(bool_or(waits = 'syncrep'), false) and level not in ('off', 'local'),"
-    " coalesce(bool_or(waits in ('walsync', 'walwrite', 'walwritelock', 'walinitsync', 'walinitwrite')), false),"
+    " coalesce(bool_or(waits in " DISK_WAITS "), false),"
     " pg_current_wal_flush_lsn() - '0/0'::pg_lsn,"
     " (select case level when 'remote_apply' then replay_lsn when 'remote_write' then write_lsn else flush_lsn end"
     "     - '0/0'::pg_lsn as reached from pg_catalog.pg_stat_get_wal_senders()"
@@ -49,10 +50,22 @@ constexpr Statement kWaits = {
     " left join (select lower(wait_event) as waits from pg_catalog.pg_stat_get_activity(null)) as sessions on true"
     " group by level"};
 
+// Its first three columns, for a server without standbys. No commit waits while all WAL is flushed. The function is in
+// the select list, where the server prepares it only if it runs.
+constexpr Statement kDiskWaits = {
+    "disk_waits",
+    "select false, case when pg_current_wal_insert_lsn() > pg_current_wal_flush_lsn() then exists"
+    "   (select from (select lower((pg_catalog.pg_stat_get_activity(null)).wait_event) as waits) as sessions"
+    "     where waits in " DISK_WAITS ") end,"
+    " pg_current_wal_flush_lsn() - '0/0'::pg_lsn"};
+#undef DISK_WAITS
+
 std::optional<CommitWaiters> ToWaiters(const absl::StatusOr<Rows>& answer) {
-  if (!answer.ok() || answer->rows.size() != 1 || answer->rows[0].size() != 8) return std::nullopt;
+  if (!answer.ok() || answer->rows.size() != 1 || answer->rows[0].size() < 3) return std::nullopt;
   const Row& row = answer->rows[0];
-  CommitWaiters waiters{row[0] == "t", row[1] == "t", ToInteger(row[2]), ToInteger(row[3]), {}};
+  CommitWaiters waiters{row[0] == "t", row[1] == "t", ToInteger(row[2]), std::nullopt, {}};
+  if (row.size() != 8) return waiters;
+  waiters.confirmed = ToInteger(row[3]);
   std::istringstream names(row[4].value_or(""));
   for (std::string name; std::getline(names, name);) waiters.standbys.push_back(name);
   waiters.sender_timeout_seconds = ToNumber(row[5]).value_or(0);
@@ -90,7 +103,7 @@ Next PostgresEye::Look(const Deadline& due) {
   if (listen) listening_ = session;
   const bool waits = !standby_ && session != 0 && begin >= waits_due_;
   std::vector<std::vector<Statement>> more;
-  if (waits) more.push_back({kWaits});
+  if (waits) more.push_back({replicates_ ? kWaits : kDiskWaits});
   if (listen) more.push_back({kListen});
   const bool asks_name = !address_.empty() && (session == 0 || session != named_session_);
   const std::size_t name_answer = more.size();
@@ -128,7 +141,10 @@ Next PostgresEye::Look(const Deadline& due) {
   if (responded) ReadWhatIsDue(look, deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
-  distrusted_ = board_->With([&](const DataSet& d) { return d.clients().Distrusts(member_, Clock::now()); });
+  board_->With([&](const DataSet& d) {
+    distrusted_ = d.clients().Distrusts(member_, Clock::now());
+    replicates_ = !d.members().IsAlone() || !look.synchronous_standby_names.empty();
+  });
 
   const bool has_leader = board_->With([&](const DataSet& d) {
     return d.history().leader() != member_ && d.postgres().state() == OutageWatch::State::kUp;
@@ -224,7 +240,7 @@ void PostgresEye::ReadWhatIsDue(const SqlLook& look, const Deadline& deadline) {
   if (look.answer != Answer::kAnswered || !session_.connection().open()) return;
   if (deadline.at() - now < patience_ / 2) return;  // This poll was slow, so the next one tries again.
   if (now >= details_due_) return ReadDetails(standby_, deadline).IgnoreError();
-  if (standby_ || !survey_.IsDue(ServerOf(look), now)) return;
+  if (standby_ || !survey_.IsDue(ServerOf(look), now, look.position)) return;
   const auto answers = PollBetween({survey_.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
     if (ServerOf(measured) == ServerOf(look)) measured.size = survey_.Record(sizes.back(), Clock::now());
   });

@@ -43,6 +43,7 @@ class PostgresEye : public Collector {
   SizeSurvey survey_;
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
+  bool replicates_ = true;  // It may have a standby, or wait for one.
   bool distrusted_ = false;  // It is read after a poll, because the wait for the board is no part of one.
   Instant waits_due_ = Instant(), activity_due_ = Instant(), details_due_ = Instant();
   std::string own_name_;

@@ -1,10 +1,21 @@
-#include <string_view>
+#include "exporters/postgres-ha/eyes/properties.h"
 
-#include "exporters/postgres-ha/eyes/canary_eye.h"
+#include <string_view>
+#include <utility>
 
 namespace {
 
-// Each statement returns a name, a value, and the value that the name has on a server that returns no row for it.
+// The result changes whenever the settings of a new session or the collations in use can have changed. A library is
+// replaced only by a restart.
+constexpr Statement kPropertyStamp = {
+    "property_stamp",
+    "select pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_recovery(),"
+    " pg_has_role('pg_read_all_settings', 'usage'), array(select xmin from pg_catalog.pg_db_role_setting),"
+    " array(select oid from pg_catalog.pg_database)"};
+// The stamp misses a collation that is imported later, so no reading is kept for ever.
+constexpr int kMostReuses = 40;
+
+// Each other statement returns a name, a value, and the value that the name has on a server that returns no row for it.
 
 // Only settings that differ from the built-in default are kept, which is a tenth of them. Those of the exporter's own
 // login hide the server's, but those that it sets later do not.
@@ -51,22 +62,47 @@ constexpr Statement kAccessProperties = {
     "   address || coalesce(''/'' || netmask, ''''), auth_method) as rule from pg_catalog.pg_hba_file_rules"
     "   where type <> ''local'' limit 1000', false, true, '')::text end, '<rule>([^<]*)', 'g') as found"};
 
-}  // namespace
-
-std::vector<std::vector<Statement>> PropertyStatements() {
-  return {{kSettingProperties}, {kExtensionProperties}, {kCollationProperties}, {kSlotProperties}, {kAccessProperties}};
-}
-
-std::shared_ptr<const ReportedProperties> ReadProperties(std::span<const absl::StatusOr<Rows>> answers) {
-  auto properties = std::make_shared<ReportedProperties>();
-  for (auto& answer : answers) {
-    if (!answer.ok()) return nullptr;
-    for (auto& row : answer->rows) {
-      if (row.size() != 3 || !row[0]) return nullptr;
-      properties->values[*row[0]] = row[1].value_or("");
-      if (row[2]) properties->defaults[*row[0]] = *row[2];
+// Returns whether all responses were usable.
+bool AddProperties(std::span<const absl::StatusOr<Rows>> responses, ReportedProperties& properties) {
+  for (auto& response : responses) {
+    if (!response.ok()) return false;
+    for (auto& row : response->rows) {
+      if (row.size() != 3 || !row[0]) return false;
+      properties.values[*row[0]] = row[1].value_or("");
+      if (row[2]) properties.defaults[*row[0]] = *row[2];
     }
   }
-  properties->has_access_rules = !answers.empty() && !answers.back()->rows.empty();
-  return properties;
+  return true;
+}
+
+enum PropertyResponse : std::size_t { kOfStamp, kOfExtensions, kOfSlots, kOfAccess, kOfSettings };
+
+}  // namespace
+
+std::vector<std::vector<Statement>> PropertyReader::Statements() const {
+  std::vector<std::vector<Statement>> groups = {
+      {kPropertyStamp}, {kExtensionProperties}, {kSlotProperties}, {kAccessProperties}};
+  if (!settings_) groups.insert(groups.end(), {{kSettingProperties}, {kCollationProperties}});
+  return groups;
+}
+
+PropertyReader::Result PropertyReader::Read(std::span<const absl::StatusOr<Rows>> responses) {
+  const std::vector<Row> stamp = responses[kOfStamp].ok() ? responses[kOfStamp]->rows : std::vector<Row>();
+  const bool is_unchanged = std::exchange(stamp_, stamp) == stamp && !stamp.empty();
+  ReportedProperties properties;
+  if (!settings_) {
+    if (!AddProperties(responses.subspan(kOfSettings), properties)) return {};
+    // A session gets its settings before it reads the stamp, so only the stamp of an earlier one vouches for them.
+    if (is_unchanged) settings_ = properties;
+    reuses_left_ = kMostReuses;
+  } else if (is_unchanged) {
+    properties = *settings_;
+    if (--reuses_left_ == 0) settings_.reset();
+  } else {
+    settings_.reset();
+    return {.properties = nullptr, .is_outdated = true};
+  }
+  if (!AddProperties(responses.subspan(kOfExtensions, kOfSettings - kOfExtensions), properties)) return {};
+  properties.has_access_rules = !responses[kOfAccess]->rows.empty();
+  return {.properties = std::make_shared<ReportedProperties>(std::move(properties))};
 }

@@ -53,9 +53,11 @@ constexpr Statement kWatch = {
     // Before its transaction IDs wrap around a server gives out no more: 3 million of them are left, and
     // one million before version 14. The control file is as old as the last checkpoint: only where it says so the
     // catalog is read, as a text, which locks nothing before.
-    " case when not r and age((select oldest_xid from pg_control_checkpoint())) >= few then"
+    // The result is null while more than 140 million are left.
+    " case when not r then (select case when age(oldest_xid) >= few then"
     "   substring(query_to_xml('select max(age(datfrozenxid)) as old from pg_catalog.pg_database',"
-    "     false, true, '')::text from '<old>([0-9]+)')::bigint >= few end,"
+    "     false, true, '')::text from '<old>([0-9]+)')::bigint >= few"
+    "   when age(oldest_xid) >= 2000000000 then false end from pg_control_checkpoint()) end,"
     // Fed from an archive alone. Who may not read the settings sees none.
     " case when r and not exists (select from pg_stat_wal_receiver) then"
     "   (select count(*) = 2 from pg_catalog.pg_settings"
@@ -66,6 +68,37 @@ constexpr Statement kWatch = {
     "   case when current_setting('server_version_num')::int < 140000 then 2146483640 else 2144483640 end as few"
     "   offset 0) as role"};
 #undef OWN_SOURCES
+
+// The server sets up every subquery of kWatch at each poll, whether or not it runs, and that is half of a poll's cost.
+// These two return the same row for the usual primary and the usual standby, and no row for any other server.
+constexpr Statement kWatchPrimary = {
+    "watch_primary",
+    "select false, null, pg_current_wal_lsn() - '0/0'::pg_lsn, null, pg_walfile_name(pg_current_wal_lsn()), null, null,"
+    " extract(epoch from pg_last_xact_replay_timestamp()), extract(epoch from clock_timestamp()), null,"
+    " txid_snapshot_xmax(txid_current_snapshot()), null, null, null, ''"
+    " where not pg_is_in_recovery() and current_setting('default_transaction_read_only') = 'off'"
+    " and current_setting('synchronous_standby_names') = ''"};
+constexpr Statement kWatchStandby = {
+    "watch_standby",
+    "select true, null, pg_last_wal_replay_lsn() - '0/0'::pg_lsn, pg_last_wal_receive_lsn() - '0/0'::pg_lsn, null,"
+    " received_tli, received_tli, extract(epoch from pg_last_xact_replay_timestamp()),"
+    " extract(epoch from clock_timestamp()), null, null, null, null,"
+    " extract(epoch from current_setting('recovery_min_apply_delay', true)::interval),"
+    " current_setting('synchronous_standby_names') from pg_catalog.pg_stat_get_wal_receiver()"
+    " where pg_is_in_recovery() and received_tli is not null"
+    " and current_setting('default_transaction_read_only') = 'off'"};
+// Only kWatch notices that the transaction IDs run out. No server uses 140 million of them in this time.
+constexpr Duration kWholeWatchInterval = std::chrono::seconds(15);
+
+// Returns the short statement that applies to the server which returned this row, or null.
+const Statement* ShortWatchFor(const Row& row, const SqlLook& look) {
+  if (look.read_only || look.hides_read_only) return nullptr;
+  if (look.in_recovery) return look.receiving_timeline ? &kWatchStandby : nullptr;
+  const bool nears_wraparound = row.at(11).has_value();
+  return nears_wraparound || !look.synchronous_standby_names.empty() ? nullptr : &kWatchPrimary;
+}
+
+constexpr Statement kRole = {"role", "select pg_catalog.pg_is_in_recovery()"};
 
 // A commit that waits for a synchronous standby keeps its session even after the client has disconnected.
 constexpr Statement kEndHeartbeats = {
@@ -107,23 +140,55 @@ void Session::Identify(const Row& row) {
   identified_at_ = asked_at_;
 }
 
-absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::Ask(
-    const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look) {
+absl::Status Session::Resume(const Deadline& deadline) {
+  asked_at_ = Clock::now();
   if (connection_.open()) {
     auto listened = connection_.Listen();
     if (!listened.ok()) return listened;
   }
   auto opened = connection_.Open(deadline);
   if (!opened.ok()) return opened;
-  if (Clock::now() < not_before_) return refusal_;
-  std::vector<std::vector<Statement>> groups = {{kWatch}};
+  return Clock::now() < not_before_ ? refusal_ : absl::OkStatus();
+}
+
+absl::StatusOr<Session::Responses> Session::AskRole(std::vector<std::vector<Statement>> groups, const Deadline& deadline,
+                                                    SqlLook& look) {
+  if (auto resumed = Resume(deadline); !resumed.ok()) return resumed;
+  groups.insert(groups.begin(), {kRole});
+  auto results = connection_.Run(groups, deadline);
+  if (!results.ok()) return results;
+  const auto row = OneRow(results->at(0), 1);
+  if (!row.ok()) return row.status();
+  look.in_recovery = row->at(0) == "t";
+  results->erase(results->begin());
+  return results;
+}
+
+absl::StatusOr<Session::Responses> Session::Ask(const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
+                                                SqlLook& look) {
+  if (auto resumed = Resume(deadline); !resumed.ok()) return resumed;
   const bool unknown = identified_ != connection_.sessions();
+  const Statement* short_watch = std::exchange(short_watch_, nullptr);
+  const bool is_short = short_watch != nullptr && !unknown && asked_at_ < whole_watch_due_;
+  if (!is_short) whole_watch_due_ = asked_at_ + kWholeWatchInterval;
+  std::vector<std::vector<Statement>> groups = {{is_short ? *short_watch : kWatch}};
   if (unknown) groups.push_back({kIdentity});
-  groups.insert(groups.end(), more.begin(), more.end());
+  // Each group costs a transaction and a packet in each direction. If the poll fails, no other response is used.
+  auto rest = more.begin();
+  if (!unknown && rest != more.end()) {
+    groups[0].insert(groups[0].end(), rest->begin(), rest->end());
+    ++rest;
+  }
+  groups.insert(groups.end(), rest, more.end());
   const Now sent = Now::Read();
   auto results = connection_.Run(groups, deadline);
-  const Now received = Now::Read();
   if (!results.ok()) return results.status();
+  if (is_short && results->at(0).ok() && results->at(0)->rows.empty()) {
+    auto whole = connection_.Run({{kWatch}}, deadline);
+    if (!whole.ok()) return whole;
+    results->at(0) = std::move(whole->at(0));
+  }
+  const Now received = Now::Read();
   if (unknown) {
     auto identity = OneRow(results->at(1), 5);
     if (!identity.ok()) return identity.status();
@@ -133,6 +198,7 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::Ask(
   if (!row.ok()) return row.status();
   if (auto time = ToNumber(row->at(8))) clock_.Add(*time, sent, received);
   if (auto read = ReadWatch(*row, look); !read.ok()) return read;
+  short_watch_ = ShortWatchFor(*row, look);
   look.system_identifier = system_identifier_;
   look.start_unix_seconds = start_unix_seconds_;
   look.version = version_;
@@ -165,8 +231,15 @@ absl::Status ReadWatch(const Row& row, SqlLook& look) {
 
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Session::SeeAnd(
     const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look) {
-  asked_at_ = Clock::now();
-  auto answers = Ask(more, deadline, look);
+  return Conclude(Ask(more, deadline, look), look);
+}
+
+absl::StatusOr<Session::Responses> Session::SeeRoleAnd(const std::vector<std::vector<Statement>>& more,
+                                                       const Deadline& deadline, SqlLook& look) {
+  return Conclude(AskRole(more, deadline, look), look);
+}
+
+absl::StatusOr<Session::Responses> Session::Conclude(absl::StatusOr<Responses> answers, SqlLook& look) {
   look.answer = connection_.answer();
   if (!answers.ok() && look.answer == Answer::kAnswered) {
     look.answer = FailedAs(answers.status());

@@ -27,6 +27,10 @@ class Session {
   // The same, and asks `more` in the same round trip; their answers, one per statement.
   absl::StatusOr<std::vector<absl::StatusOr<Rows>>> SeeAnd(
       const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  // Like SeeAnd(), but of the server's state `look` gets only the role. The whole poll costs a new session 3 ms of the
+  // server's CPU time, because its caches of the catalogs are empty.
+  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> SeeRoleAnd(
+      const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
   Instant asks_again() const { return std::max(connection_.asks_again(), not_before_); }  // who refused us
@@ -34,8 +38,11 @@ class Session {
   const Connection& connection() const { return connection_; }
 
  private:
-  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Ask(
-      const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  using Responses = std::vector<absl::StatusOr<Rows>>;
+  absl::Status Resume(const Deadline& deadline);
+  absl::StatusOr<Responses> Ask(const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> AskRole(std::vector<std::vector<Statement>> groups, const Deadline& deadline, SqlLook& look);
+  absl::StatusOr<Responses> Conclude(absl::StatusOr<Responses> answers, SqlLook& look);
   void Identify(const Row& row);
   bool WaitsForPool() const { return connection_.open() && connection_.shares_session() && identified_ != connection_.sessions(); }
 
@@ -50,5 +57,7 @@ class Session {
   std::vector<long long> limits_;
   ClockOffset clock_;
   Instant identified_at_, asked_at_;
+  const Statement* short_watch_ = nullptr;  // It stands in for the whole poll until `whole_watch_due_`.
+  Instant whole_watch_due_;
   std::optional<SmartShutdown> left_for_;  // Set until a server answers again.
 };

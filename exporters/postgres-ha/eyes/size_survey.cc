@@ -9,6 +9,7 @@ namespace {
 
 constexpr int kDatabasesPerStep = 10;
 constexpr Duration kPausePerStep = std::chrono::seconds(30);
+constexpr Duration kFurtherPauseWithoutWrites = std::chrono::seconds(90);
 constexpr int kMostDoublings = 8;
 // An empty database exceeds template0 by its cache of the catalogs, and by the statistics on them.
 constexpr double kSurplusOfEmptyBytes = 256 << 10;
@@ -18,10 +19,17 @@ constexpr double kSurplusOfEmptyBytes = 256 << 10;
 SizeSurvey::SizeSurvey(Duration time_limit)
     : set_limit_(absl::StrFormat("select set_config('statement_timeout', '%.0f', true)", 1000 * Seconds(time_limit))) {}
 
-bool SizeSurvey::IsDue(const std::string& server, Instant now) {
-  if (std::exchange(server_, server) == server) return now >= due_;
-  Finish(true, now);
-  due_ = now;
+bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<long long> position) {
+  if (std::exchange(server_, server) != server) {
+    Finish(true, now);
+    due_ = now;
+    position_.reset();
+  }
+  const bool is_under_way = last_oid_ != 0;
+  if (is_under_way) return true;
+  const bool is_unchanged = failures_ == 0 && position && position == position_;
+  if (now < (is_unchanged ? due_ + kFurtherPauseWithoutWrites : due_)) return false;
+  position_ = position;
   return true;
 }
 

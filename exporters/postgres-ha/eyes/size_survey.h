@@ -14,8 +14,9 @@ class SizeSurvey {
  public:
   explicit SizeSurvey(Duration time_limit);
 
-  // `server` is the result of ServerOf(). The survey of another server begins at once.
-  bool IsDue(const std::string& server, Instant now);
+  // `server` is the result of ServerOf(). The survey of another server begins at once. It is repeated less often while
+  // the WAL position stays the same, because only a change of the files themselves can then alter the size.
+  bool IsDue(const std::string& server, Instant now, std::optional<long long> position = std::nullopt);
   // The statements of the next step. They are one group, and are valid until the next call.
   std::vector<Statement> NextStep();
   // Takes the response to the last of those statements. Returns the size once the survey is over.
@@ -27,7 +28,8 @@ class SizeSurvey {
   const std::string set_limit_;
   std::string query_, server_;
   Instant due_ = Instant::min();
-  int failures_ = 0;  // In a row.
+  std::optional<long long> position_;  // When the last survey began.
+  int failures_ = 0;                   // In a row.
   long long last_oid_ = 0;
   int databases_ = 0;
   std::vector<double> sizes_;  // Of the databases that the role may measure.

@@ -256,6 +256,17 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
   EXPECT_TRUE(survey.IsDue("b", At(50)));
 }
 
+TEST(SizeSurvey, IsRepeatedLessOftenWithoutWrites) {
+  SizeSurvey survey(100ms);
+  ASSERT_TRUE(survey.IsDue("a", At(0), 1000));
+  ASSERT_TRUE(survey.Record(Recorded("1|7000000"), At(0)));
+  EXPECT_FALSE(survey.IsDue("a", At(119), 1000));
+  ASSERT_TRUE(survey.IsDue("a", At(120), 1000));
+  ASSERT_TRUE(survey.Record(Recorded("1|7000000"), At(120)));
+  EXPECT_FALSE(survey.IsDue("a", At(149), 2000));
+  EXPECT_TRUE(survey.IsDue("a", At(150), 2000));
+}
+
 TEST(SizeSurvey, BacksOffWhileItFails) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0)));
