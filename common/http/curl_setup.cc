@@ -4,6 +4,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <atomic>
+
 #include "common/http/curl.h"
 
 namespace {
@@ -59,6 +61,16 @@ int OnClose(void* user, curl_socket_t fd) {
   return close(fd);
 }
 
+std::atomic<int (*)(SSL*, SSL_SESSION*)> curl_keeps_session;  // The same function for every connection.
+
+// libcurl 7.88 ends an HTTP/2 connection without a TLS shutdown, and OpenSSL then forbids resuming that connection's
+// session. A copy is not affected. The result says whether the callback has taken the original.
+int OnNewSession(SSL* connection, SSL_SESSION* session) {
+  SSL_SESSION* copy = SSL_SESSION_dup(session);
+  if (copy != nullptr && curl_keeps_session.load()(connection, copy) == 0) SSL_SESSION_free(copy);
+  return 0;
+}
+
 // The connection stands, and the handshake begins.
 CURLcode OnTls(CURL*, void* tls, void* user) {
   auto* context = static_cast<SSL_CTX*>(tls);
@@ -67,6 +79,10 @@ CURLcode OnTls(CURL*, void* tls, void* user) {
   // Many small servers close without close_notify. HTTP's own framing still reveals a body that is cut off.
   SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // Otherwise an idle connection holds 32 KiB.
+  if (const auto keeps_session = SSL_CTX_sess_get_new_cb(context); handle.memory && keeps_session != nullptr) {
+    curl_keeps_session = keeps_session;
+    SSL_CTX_sess_set_new_cb(context, OnNewSession);
+  }
   handle.handshake = {};
   handle.certificate_noted = false;
   ObserveHandshake(context, &handle.handshake);

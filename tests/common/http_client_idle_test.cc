@@ -139,8 +139,7 @@ TEST_P(IdleConnections, KeepTheirTlsSession) {
   HttpOptions options = server_.ClientOptions();
   options.memory = MakeHttpMemory();
   ExpectEveryPollToPass(options, "GET");
-  // Over HTTP/2, libcurl 7.88 loses the sessions of kept connections.
-  EXPECT_TRUE(options.http2 || server_.resumed() == kPolls - 1) << server_.resumed();
+  EXPECT_EQ(server_.resumed(), kPolls - 1);
 }
 
 TEST_P(IdleConnections, FailNoStream) {
