@@ -348,6 +348,7 @@ absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
     curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, call.method.c_str());
   }
   for (const std::string& line : call.headers) header(KeepingEmptyValue(line));
+  if (options.closes) header("Connection: close");  // The server need not wake up again to notice the end.
   if (url.name != url.host && !given("Host:")) header("Host: " + url.authority);
   curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers.get());
   const bool any_length = call.truncates || call.method == "HEAD";
