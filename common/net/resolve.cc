@@ -24,6 +24,7 @@
 #include "common/system/descriptor.h"
 #include "common/system/internal_error.h"
 #include "common/system/network_fault.h"
+#include "common/system/threads.h"
 
 using namespace std::chrono_literals;
 
@@ -240,7 +241,7 @@ void LookUp(const std::string& host, const SharedName& name, Instant started) {
 
 void StartLookup(const std::string& host, const SharedName& name) {
   try {
-    std::thread([host, name, now = Clock::now()] { LookUp(host, name, now); }).detach();
+    NewThread("resolving a name", [host, name, now = Clock::now()] { LookUp(host, name, now); }).detach();
   } catch (const std::system_error&) {
     name->Change([&](Name& n) {
       n.error = absl::ResourceExhaustedError("resolve " + host + ": out of threads");
@@ -361,7 +362,8 @@ absl::StatusOr<Addresses> ResolveFor(bool visitor, const std::string& host, cons
   return name->Await(
       plan.until, [&](Name& n) { return n.lookups != plan.lookups; },
       [&](Name& n) -> absl::StatusOr<Addresses> {
-        if (visitor && !n.error.ok()) return n.error;
+        // A lack of threads or descriptors says nothing about the name, so its last addresses still serve.
+        if (visitor && !n.error.ok() && !absl::IsResourceExhausted(n.error)) return n.error;
         const bool is_recent = !max_age || (n.lookups != plan.lookups && n.error.ok());
         if (!n.addresses.empty() && is_recent) return n.addresses;
         if (n.lookups != plan.lookups) return n.error;

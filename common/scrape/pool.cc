@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/guarded.h"
+#include "common/system/threads.h"
 
 using namespace std::chrono_literals;
 
@@ -28,12 +29,20 @@ using Task = std::shared_ptr<PoolWork::Task>;
 
 // Surplus threads end only after this time, because starting and ending one costs more than letting it sleep.
 constexpr Duration kIdleThreadLifetime = 10s;
+// Tasks that hang would take every thread that the process may have. At that limit, the pool gives a quarter of its
+// threads back, so that names are still resolved and scrapes served. It tries to grow again after this time.
+constexpr Duration kLimitHolds = 1min;
 
 struct Pool {
   std::set<std::pair<Instant, Task>> due;  // The tasks for which no thread sleeps.
   int idle = 0;                            // The number of threads that run no task.
   int changes = 0;                         // Incremented to make sleeping threads choose again.
   Instant needed_all{};                    // When the last idle thread got a task.
+  int threads = 0;
+  int most_threads = 0;  // It applies until `limited_until`.
+  Instant limited_until = Instant::min();
+
+  bool HasRoomFor(int count, Instant now) const { return now >= limited_until || count <= most_threads; }
 };
 
 // The pool is never destroyed, because its threads may outlive main().
@@ -52,8 +61,10 @@ struct Sleep {
 
 Sleep Choose(Pool& pool) {
   const Instant now = Clock::now();
-  if (pool.idle > 2 && now - pool.needed_all > kIdleThreadLifetime) {
+  const bool is_surplus = pool.idle > 2 && now - pool.needed_all > kIdleThreadLifetime;
+  if (is_surplus || !pool.HasRoomFor(pool.threads, now)) {
     --pool.idle;
+    --pool.threads;
     return Sleep();
   }
   if (pool.due.empty()) return {true, nullptr, now + kIdleThreadLifetime, pool.changes};
@@ -108,12 +119,23 @@ void Serve() {
 
 // Starts another idle thread, and returns whether it could. If not, the existing threads run the tasks late.
 bool StartThread() {
-  ThePool().With([](Pool& pool) { ++pool.idle; });
+  const bool has_room = ThePool().With([](Pool& pool) {
+    if (!pool.HasRoomFor(pool.threads + 1, Clock::now())) return false;
+    ++pool.idle;
+    ++pool.threads;
+    return true;
+  });
+  if (!has_room) return false;
   try {
-    std::thread(Serve).detach();
+    NewThread("polling", Serve).detach();
     return true;
   } catch (const std::system_error&) {
-    ThePool().With([](Pool& pool) { --pool.idle; });
+    ThePool().With([](Pool& pool) {
+      --pool.idle;
+      --pool.threads;
+      pool.most_threads = std::max(1, pool.threads - pool.threads / 4);
+      pool.limited_until = Clock::now() + kLimitHolds;
+    });
     return false;
   }
 }
@@ -127,8 +149,10 @@ PoolWork::PoolWork(std::function<Instant()> turn) : task_(std::make_shared<Task>
     return pool.idle == 0;
   });
   if (!all_busy || StartThread()) return;
-  const bool taken = ThePool().With([&](Pool& pool) { return pool.due.erase({task_->at, task_}) == 0; });
-  if (!taken) throw std::system_error(EAGAIN, std::system_category());
+  const bool will_run = ThePool().With([&](Pool& pool) {
+    return pool.threads > 0 || pool.due.erase({task_->at, task_}) == 0;
+  });
+  if (!will_run) throw std::system_error(EAGAIN, std::system_category());
 }
 
 PoolWork::~PoolWork() {

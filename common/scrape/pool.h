@@ -6,11 +6,12 @@
 
 // A recurring task that runs in a shared thread pool. The pool has one thread for each running task, and one or two
 // that sleep until the next task is due, so a task that blocks delays no other. Each thread runs the task that it slept
-// for. That avoids handing work over, and reuses the thread that ran last.
+// for. That avoids handing work over, and reuses the thread that ran last. If the process may not have enough
+// threads, the tasks run late, in the order in which they were due.
 class PoolWork {
  public:
   // Calls `turn` now, and again at the time that it returned, until that is kOver. The calls never overlap.
-  // Throws std::system_error when there is no thread for it.
+  // Throws std::system_error when the pool has no thread at all.
   explicit PoolWork(std::function<Instant()> turn);
   static constexpr Instant kOver = Instant::min();
   // Waits until a call has returned kOver.

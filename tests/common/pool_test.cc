@@ -1,6 +1,7 @@
 #include "common/scrape/pool.h"
 
 #include <gtest/gtest.h>
+#include <pthread.h>
 
 #include <atomic>
 #include <filesystem>
@@ -8,6 +9,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/common/isolated.h"
 #include "tests/common/scraping.h"
 
 using namespace std::chrono_literals;
@@ -46,6 +48,43 @@ TEST(PoolWork, ABlockedTaskDelaysNoOther) {
   }
   works.clear();
   EXPECT_EQ(running, kAtOnce);
+}
+
+// No thread can start with a stack of this size.
+void ForbidNewThreads() {
+  pthread_attr_t attributes;
+  pthread_attr_init(&attributes);
+  pthread_attr_setstacksize(&attributes, SIZE_MAX / 2);
+  CHECK_THAT(pthread_setattr_default_np(&attributes) == 0);
+}
+
+void RunMoreBlockingTasksThanThreads() {
+  constexpr int kThreads = 20, kTasks = 100;
+  std::atomic<int> begun = 0;
+  Gate released;
+  std::vector<std::unique_ptr<PoolWork>> works;
+  const auto add = [&] {
+    works.push_back(std::make_unique<PoolWork>([&] {
+      ++begun;
+      released.Wait();
+      return PoolWork::kOver;
+    }));
+  };
+  while (works.size() < kThreads) add();
+  CHECK_THAT(Eventually([&] { return begun == kThreads; }));
+  ForbidNewThreads();
+  while (works.size() < kTasks) add();
+  const auto at_the_limit = Threads();
+  released.Open();
+  works.clear();
+  CHECK_THAT(begun == kTasks);
+  CHECK_THAT(Eventually([&] { return Threads() <= at_the_limit - kThreads / 4; }));
+  _exit(0);
+}
+
+TEST(PoolWork, AtTheLimitOfThreadsRunsEveryTaskAndLeavesSomeThreadsToOthers) {
+  testing::FLAGS_gtest_death_test_style = "threadsafe";
+  EXPECT_EXIT(RunMoreBlockingTasksThanThreads(), testing::ExitedWithCode(0), "cannot start a thread");
 }
 
 TEST(PoolWork, HundredsOfIdleTasksNeedFewThreads) {
