@@ -191,23 +191,28 @@ void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProx
   if (all.anchors.size() > kMaxAnchors) fields.Error("anchors", "more than 16");
 }
 
-bool HasCheck(const std::vector<SiteOptions>& sites, const WireguardPeer& peer) {
-  for (auto& site : sites)
-    for (auto& check : site.checks)
-      if (site.name == peer.target_site && check.name == peer.check) return true;
-  return false;
+bool HasCheck(const SitesOptions& all, const WireguardPeer& peer) {
+  const auto has_it = [&](auto& checks) { return std::ranges::count(checks, peer.check, &CheckOptions::name) > 0; };
+  if (peer.target_site == kNoSite) return has_it(all.checks);
+  return std::ranges::any_of(all.sites,
+                             [&](auto& site) { return site.name == peer.target_site && has_it(site.checks); });
 }
 
-WireguardOptions ReadWireguard(Fields fields, const std::vector<SiteOptions>& sites) {
+WireguardOptions ReadWireguard(Fields fields, const SitesOptions& all) {
   WireguardOptions wireguard;
   wireguard.file = fields.String("file");
   std::set<std::string> names;
   for (Fields& item : fields.Maps("peers")) {
     wireguard.peers.push_back(
         {item.Required("name"), item.Required("public_key"), item.String("target_site"), item.String("check")});
-    const WireguardPeer& peer = wireguard.peers.back();
+    WireguardPeer& peer = wireguard.peers.back();
     item.Once(names, "name", peer.name, "peer");
-    if ((!peer.check.empty() || !peer.target_site.empty()) && !HasCheck(sites, peer))
+    if (peer.target_site.empty() && !peer.check.empty()) peer.target_site = kNoSite;
+    if (peer.target_site.empty() || HasCheck(all, peer)) continue;
+    if (peer.target_site == kNoSite)
+      item.Error("check",
+                 "there is no check '" + peer.check + "' at the top level: for a site's check, set target_site");
+    else
       item.Error("check", "no site '" + peer.target_site + "' has a check '" + peer.check + "'");
   }
   if (wireguard.file.empty() && !wireguard.peers.empty()) fields.Error("peers", "the key 'file' is missing");
@@ -292,7 +297,7 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& be
   if (has_sites || (all.checks.empty() && !fields.Has("target_files"))) ReadPublicService(fields, all, defaults);
   ReadTargetFiles(fields, defaults, before, all);
   ReadAnchors(fields, all, defaults.proxy);
-  all.wireguard = ReadWireguard(fields.Map("wireguard"), all.sites);
+  all.wireguard = ReadWireguard(fields.Map("wireguard"), all);
   all.objectives = ReadObjectives(fields.Map("objectives"));
   auto read = fields.Finish();
   if (!read.ok()) return read;

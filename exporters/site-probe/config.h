@@ -151,7 +151,7 @@ struct ProviderPolicy {
 // A tunnel whose state a timer writes to a file. See eyes/host_eyes.h.
 struct WireguardPeer {
   std::string name, public_key;
-  // A check that goes through the tunnel and so detects a failure first. Empty for none.
+  // A check that goes through the tunnel and so detects a failure first. Empty for none. The site may be kNoSite.
   std::string target_site, check;
   bool operator==(const WireguardPeer&) const = default;
 };

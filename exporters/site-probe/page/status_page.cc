@@ -76,7 +76,9 @@ ReportTable CheckTable(std::string title, const std::vector<CheckSnapshot>& chec
 // The headline for a configuration without sites.
 ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, const Now& now) {
   std::vector<std::string> failing, unknown, degraded;
+  std::string runbook = "SiteDependencyDown";
   for (auto& check : checks) {
+    if (check.up.IsNo() && failing.empty()) runbook = check.causes.at(0).fault().runbook;
     if (check.up.IsNo())
       failing.push_back(check.name);
     else if (check.up.IsUnknown())
@@ -84,7 +86,7 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, co
     else if (CheckProblem(check, now))
       degraded.push_back(check.name);
   }
-  if (!failing.empty()) return {Grade::kWarn, "Failing checks: " + Joined(failing), "", {}, "SiteDependencyDown"};
+  if (!failing.empty()) return {Grade::kWarn, "Failing checks: " + Joined(failing), "", {}, runbook};
   if (!unknown.empty()) {
     const std::string lead = isolated.IsYes() ? kIsolatedLead : "";
     return {Grade::kUnknown, "Checks without a result: " + Joined(unknown), lead, {}, "SiteCheckUnknown"};

@@ -40,11 +40,12 @@ std::optional<Found> FaultOfProviderCheck(const SiteSnapshot& site, const SitesS
 const Cause* FaultOfTunnel(bool drops_large_packets) { return drops_large_packets ? &kTunnelTooNarrow : &kTunnelDown; }
 
 // A tunnel and the check that tests it have one ticket.
-void BlameTunnels(const WireguardOptions& wireguard, SiteSnapshot& site) {
-  for (auto& peer : wireguard.peers)
-    for (auto& check : site.checks)
-      if (site.name == peer.target_site && check.name == peer.check && check.up.IsNo())
-        check.causes = {{FaultOfTunnel(check.last->reason == Reason::kPacketTooLarge)}};
+void BlameTunnels(const WireguardOptions& wireguard, SitesSnapshot& snapshot) {
+  for (auto& peer : wireguard.peers) {
+    CheckSnapshot* check = snapshot.FindCheck(peer.target_site, peer.check);
+    if (check != nullptr && check->up.IsNo())
+      check->causes = {{FaultOfTunnel(check->last->reason == Reason::kPacketTooLarge)}};
+  }
 }
 
 // Between two failures, the alerts quote the last one.
@@ -94,8 +95,8 @@ std::vector<Found> OtherFaults(const SitesOptions& options, const SitesSnapshot&
 }  // namespace
 
 void AssignLevels(const SitesOptions& options, SitesSnapshot& snapshot) {
+  BlameTunnels(options.wireguard, snapshot);
   for (auto& site : snapshot.sites) {
-    BlameTunnels(options.wireguard, site);
     if (site.up.IsYes()) continue;
     for (Found& found : site.causes) found.judged_as = &FaultOfSite(site, snapshot);
   }

@@ -55,13 +55,10 @@ void FindAtSite(const SitesSnapshot& snapshot, SiteSnapshot& site) {
 
 // A tunnel and the check that tests it have one ticket.
 void FindAtTunnel(const WireguardPeer& options, WireguardSnapshot::Peer& peer, SitesSnapshot& snapshot) {
-  for (SiteSnapshot& site : snapshot.sites) {
-    for (CheckSnapshot& check : site.checks) {
-      if (site.name != options.target_site || check.name != options.check) continue;
-      peer.downtime = check.downtime;
-      if (!check.repeated_outages || check.fails_partly || IsPage(check.repeated_outages)) return;
-      check.repeated_outages.reset();
-    }
+  if (CheckSnapshot* check = snapshot.FindCheck(options.target_site, options.check)) {
+    peer.downtime = check->downtime;
+    if (!check->repeated_outages || check->fails_partly || IsPage(check->repeated_outages)) return;
+    check->repeated_outages.reset();
   }
   peer.repeated_outages = FaultOf(peer.downtime, {&kTunnelOftenDown});
 }

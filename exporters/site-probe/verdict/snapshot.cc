@@ -41,3 +41,11 @@ std::vector<Found> SitesSnapshot::PathCauses(Tri up) const {
     if (path.up == up && path.cause != nullptr) causes.push_back({path.cause, path.resolver, path.judged_as});
   return causes;
 }
+
+CheckSnapshot* SitesSnapshot::FindCheck(const std::string& site, const std::string& name) {
+  const auto owner = std::ranges::find(sites, site, &SiteSnapshot::name);
+  if (owner == sites.end() && site != kNoSite) return nullptr;
+  std::vector<CheckSnapshot>& checks = site == kNoSite ? standalone_checks : owner->checks;
+  const auto found = std::ranges::find(checks, name, &CheckSnapshot::name);
+  return found == checks.end() ? nullptr : &*found;
+}

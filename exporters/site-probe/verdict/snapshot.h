@@ -155,6 +155,8 @@ struct SitesSnapshot {
 
   const std::string& active_site() const { return all_clients.holder(); }
   const SiteSnapshot* FindSite(const std::string& name) const;
+  // `site` may be kNoSite. Null if there is no such check.
+  CheckSnapshot* FindCheck(const std::string& site, const std::string& name);
   // Whether the last change of the record followed a failure of this site.
   bool FailedOverFrom(const std::string& site) const {
     return failovers.last && failovers.last->first_failure && failovers.last->from == site;

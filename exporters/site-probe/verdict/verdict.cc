@@ -230,13 +230,12 @@ WireguardSnapshot Sites::TunnelSnapshot(const Now& now) const {
   WireguardSnapshot snapshot{wireguard_.SourceUp(now), {}};
   for (auto& peer : options_.wireguard.peers) {
     // A check through the tunnel proves more than WireGuard's counters.
-    Tri up = peer.check.empty() ? Tri() : sites_.Find(peer.target_site)->checks().Find(peer.check)->Up(now.at);
-    if (up.IsUnknown()) up = wireguard_.Up(peer.public_key, now);
-    const std::optional<CheckResult> last = SnapshotOfCheck(peer.target_site, peer.check, now.at).last;
+    const CheckSnapshot check = SnapshotOfCheck(peer.target_site, peer.check, now.at);
+    const Tri up = check.up.IsUnknown() ? wireguard_.Up(peer.public_key, now) : check.up;
     snapshot.peers.push_back({.name = peer.name,
                               .up = up,
                               .state = wireguard_.StateOf(peer.public_key),
-                              .drops_large_packets = last && last->reason == Reason::kPacketTooLarge,
+                              .drops_large_packets = check.last && check.last->reason == Reason::kPacketTooLarge,
                               .downtime = tunnel_downtimes_.Of(peer.name, now.at)});
   }
   return snapshot;

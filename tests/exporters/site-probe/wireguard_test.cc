@@ -137,6 +137,31 @@ TEST(Wireguard, ForgetsTheTrafficOfAPeerThatWasRemoved) {
   EXPECT_EQ(Up(tracker, 1000), false) << "a counter that starts again is no traffic";
 }
 
+TEST(Wireguard, APeerMayHaveACheckOfNoSite) {
+  const auto config = [](const std::string& keys) {
+    return "checks: [{name: vpn, ping: 10.0.0.1}]\nwireguard: {file: f, peers: [{name: far, public_key: k, " + keys +
+           "}]}";
+  };
+  for (const char* keys : {"check: vpn", "check: vpn, target_site: none"}) {
+    Sites sites(OptionsOf(config(keys)));
+    Step(sites, Check(0, kNoSite, "vpn"));
+    EXPECT_EQ(ValueOf(sites, 1, R"(site_wireguard_up{peer="far"})"), "1");
+    Step(sites, Check(15, kNoSite, "vpn", Reason::kNoReply));
+    EXPECT_EQ(ValueOf(sites, 17, R"(site_wireguard_up{peer="far"})"), "0");
+    EXPECT_NE(PageOf(sites, 17).find(R"(check="vpn",cause="tunnel_down")"), std::string::npos) << "it has one ticket";
+    EXPECT_EQ(ReportAt(sites, 17).now.runbook, "SiteVpnDown");
+    for (int at = 30; at < 900; at += 15)
+      Step(sites, Check(at, kNoSite, "vpn", at % 90 < 45 ? Reason::kNoReply : Reason::kPassed));
+    const std::vector<Found> faults = sites.Snapshot(NowAt(890)).RepeatedOutages();
+    ASSERT_EQ(faults.size(), 1u);
+    EXPECT_EQ(faults[0].fault().alert, "SiteVpnDown");
+  }
+  for (const char* keys : {"check: other", "check: vpn, target_site: home", "target_site: none"}) {
+    Fields fields = Fields::FromText("c.yml", config(keys));
+    EXPECT_FALSE(ReadSites(fields).ok()) << keys;
+  }
+}
+
 // The age of the file shows that the timer has stopped, so it must not be the time of reading.
 TEST(WireguardEye, RereadsTheFileAndDatesItByItsLastWrite) {
   const TemporaryDirectory directory;
