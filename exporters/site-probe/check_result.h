@@ -44,7 +44,8 @@ struct CheckResult {
   std::vector<std::string> failing_addresses = {};  // Other addresses of the checked name. See OtherAddresses.
   // The request failed at a private address of no site, which may be another host for the resolver's clients.
   bool at_doubtful_address = false;
-  double lost_ratio = 0;  // Of the counted echoes of a ping that passed.
+  bool has_left_server = false;  // A redirect has led to another host or port.
+  double lost_ratio = 0;         // Of the counted echoes of a ping that passed.
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.
   bool passed() const { return reason == Reason::kPassed; }

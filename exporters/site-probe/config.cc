@@ -17,6 +17,8 @@ constexpr std::size_t kMaxSites = 16, kMaxResolvers = 64, kMaxAnchors = 16;
 constexpr Duration kAnchorInterval = 2s, kAnchorTimeout = 1s;
 // The public URL is only slow after its timeout. A user's own check fails then, so it waits as long as clients do.
 constexpr Duration kPublicTimeout = 2s, kOwnCheckTimeout = 10s;
+// The public URL times outages and failovers. The alerts on a user's own checks wait two minutes anyway.
+constexpr Duration kPublicInterval = 5s, kOwnCheckInterval = 15s;
 
 // These label values have a meaning of their own, so no site or resolver may use them.
 const std::set<std::string> kReserved = {"all", "mixed", "foreign", "none"};
@@ -30,7 +32,7 @@ bool IsHostName(const std::string& text) {
 
 CheckOptions ReadPublic(Fields fields, const CheckDefaults& defaults) {
   const std::string url = fields.Required("url");
-  CheckOptions check{kPublicCheck, {}, defaults.interval, defaults.public_timeout};
+  CheckOptions check{kPublicCheck, {}, defaults.public_interval, defaults.public_timeout};
   const HttpCheck http = ReadHttpCheck(
       fields, url.empty() ? "" : ReadCheckedUrl(fields, "url", url, "https://example.org/health/ready"), defaults);
   if (!http.host_header.empty())
@@ -173,8 +175,11 @@ void ReadPublicService(Fields& fields, SitesOptions& all, const CheckDefaults& d
 
 void ReadAnchors(Fields& fields, SitesOptions& all, const std::optional<HttpProxy>& proxy) {
   std::set<std::string> names;
+  // Any response proves the network, so there is no need to follow a redirect.
+  const CheckDefaults defaults{
+      .interval = kAnchorInterval, .timeout = kAnchorTimeout, .proxy = proxy, .follows_redirects = false};
   for (Fields& item : fields.Maps("anchors")) {
-    all.anchors.push_back(ReadCheck(item, {kAnchorInterval, kAnchorTimeout, proxy}));
+    all.anchors.push_back(ReadCheck(item, defaults));
     const auto* http = std::get_if<HttpCheck>(&all.anchors.back().what);
     if (std::get<HttpCheck>(all.path.what).proxy && (http == nullptr || !http->proxy))
       item.Warn("name", "this anchor bypasses the proxy: if the proxy hangs, all sites will be reported as down");
@@ -284,7 +289,9 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& be
   SitesOptions all;
   Fields times = fields.Map("defaults");
   CheckDefaults defaults;
-  defaults.interval = times.Time("interval", 5s, 1s, 1h);
+  defaults.interval = times.Time("interval", kOwnCheckInterval, 1s, 1h);
+  defaults.has_chosen_interval = times.Has("interval");
+  defaults.public_interval = defaults.has_chosen_interval ? defaults.interval : kPublicInterval;
   defaults.timeout = times.Time("timeout", kOwnCheckTimeout, 50ms, 30s);
   defaults.public_timeout = times.Has("timeout") ? defaults.timeout : kPublicTimeout;
   defaults.ip_version = ReadIpVersion(times, 0);

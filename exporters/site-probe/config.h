@@ -33,7 +33,9 @@ struct HttpCheck {
   std::vector<int> statuses;         // The accepted statuses. Empty for 200 to 299.
   bool as_provider = false;          // Also accepts 200 to 399, as DNS providers do.
   int max_redirects = 0;             // Followed on the same host and port, and never from https to http.
-  bool follows_other_hosts = false;  // Also follows redirects to other hosts and ports, without its credentials.
+  bool follows_same_page = true;     // Beyond that number, it follows a redirect to https or to a trailing slash.
+  bool follows_related = false;      // Also follows to other ports, and to or from www, without its credentials.
+  bool follows_other_hosts = false;  // Likewise to any host.
   bool handshake_only = false;       // Completes the TLS handshake and sends no request.
   bool keeps_connection = false;     // Reuses the connection if the server allows it.
   std::string text;                  // The response must contain this.
@@ -98,6 +100,7 @@ struct CheckOptions {
   int ip_version = 0;  // 4 or 6, or 0 for both.
   TargetLabels labels = {};
   bool pages = false;
+  bool adapts_interval = false;  // The user has chosen none. See CheckSchedule.
   bool operator==(const CheckOptions&) const = default;
 };
 

@@ -111,11 +111,28 @@ std::string ReadPresetUrl(Fields& fields) {
   return url;
 }
 
-// The public check has neither key, because it measures one site as a new client meets it.
-void ReadOwnCheckKeys(Fields& fields, HttpCheck& http) {
+// The public check has none of this, because it measures one site as a new client meets it.
+void ReadOwnCheckKeys(Fields& fields, const CheckDefaults& defaults, HttpCheck& http) {
   http.keeps_connection = fields.Bool("keep_connection", false);
   http.follows_other_hosts = fields.Bool("follow_other_hosts", false);
-  if (http.follows_other_hosts && !fields.Has("redirects")) http.max_redirects = kMaxRedirects;
+  http.follows_related = true;
+  http.follows_same_page = !fields.Has("redirects");
+  // A login page in place of a preset's health path must not pass.
+  const bool expects_status = !http.statuses.empty() || fields.Has("preset");
+  const bool follows = http.follows_other_hosts || (defaults.follows_redirects && !expects_status);
+  if (follows && !fields.Has("redirects")) http.max_redirects = kMaxRedirects;
+}
+
+// Firewalls commonly refuse the sixth connection to SSH within 30 s, and each further attempt renews the ban.
+void SpareSshPort(Fields& fields, const CheckDefaults& defaults, CheckOptions& check) {
+  constexpr int kSshPort = 22;
+  constexpr Duration kShortestInterval = 8s;
+  const auto* tcp = std::get_if<TcpCheck>(&check.what);
+  if (tcp == nullptr || tcp->address.port != kSshPort || check.interval >= kShortestInterval) return;
+  if (fields.Has("interval") || defaults.has_chosen_interval)
+    fields.Warn("interval", "at this interval, a rate limit such as `ufw limit ssh` locks out this host: use 15s");
+  else
+    check.interval = kShortestInterval;
 }
 
 std::vector<DialogueStep> ReadDialogue(Fields& fields) {
@@ -167,6 +184,7 @@ DnsCheck ReadDns(Fields& fields) {
 CheckOptions ReadCommonCheckKeys(Fields& fields, const CheckDefaults& defaults) {
   CheckOptions check;
   check.interval = fields.Time("interval", defaults.interval, 1s, 1h);
+  check.adapts_interval = !defaults.has_chosen_interval && !fields.Has("interval");
   check.timeout = fields.Time("timeout", defaults.timeout, 50ms, 30s);
   check.pages = fields.Bool("page", false);
   ReadCheckLabels(fields, check);
@@ -243,7 +261,8 @@ CheckOptions ReadCheck(Fields& fields, const CheckDefaults& defaults) {
     check.what = ReadDns(fields);
   else if (fields.Has("url"))
     check.what = ReadHttpCheck(fields, ReadPresetUrl(fields), defaults);
-  if (auto* http = std::get_if<HttpCheck>(&check.what)) ReadOwnCheckKeys(fields, *http);
+  if (auto* http = std::get_if<HttpCheck>(&check.what)) ReadOwnCheckKeys(fields, defaults, *http);
+  SpareSshPort(fields, defaults, check);
   // The default is for names. A check of an address has made its choice.
   if (!fields.Has("dns")) check.ip_version = ReadIpVersion(fields, IsNumeric(HostOf(check)) ? 0 : defaults.ip_version);
   return check;
@@ -258,7 +277,8 @@ CheckOptions ReadCheckTemplate(Fields& fields, const CheckDefaults& defaults) {
   else if (kind == "ping")
     check.what = ReadPing(fields, "");
   else
-    ReadOwnCheckKeys(fields, check.what.emplace<HttpCheck>(ReadHttpCheck(fields, "", defaults)));
+    ReadOwnCheckKeys(fields, defaults, check.what.emplace<HttpCheck>(ReadHttpCheck(fields, "", defaults)));
+  SpareSshPort(fields, defaults, check);
   if (fields.Has("preset")) fields.Error("preset", "cannot be used with target files");
   return check;
 }

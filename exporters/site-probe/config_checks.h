@@ -9,7 +9,9 @@ struct CheckDefaults {
   Duration interval{}, timeout{};
   std::optional<HttpProxy> proxy = std::nullopt;
   int ip_version = 0;
-  Duration public_timeout = {};
+  Duration public_interval = {}, public_timeout = {};
+  bool has_chosen_interval = false;  // The user has set it for all checks.
+  bool follows_redirects = true;
 };
 
 int ReadIpVersion(Fields& fields, int or_else);

@@ -54,7 +54,7 @@ void AddSite(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, 
   for (auto& check : site.checks)
     if (check.name != kPublicCheck)
       AddTarget(targets, kCheckTarget, site.name + " " + check.name, CheckDeadline(check))
-          .Make<CheckEye>(board, site.name, check, all.network, check.name == kProviderCheck ? first : nullptr);
+          .Make<CheckEye>(board, site.name, check, all.network, first);
 }
 
 // On a small machine, reading the system's CAs takes so long that a check's first attempt would time out. The attempts

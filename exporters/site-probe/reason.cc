@@ -54,7 +54,7 @@ constexpr Row kRows[] = {
     {Reason::kDenied, PollOutcome::kRejectsExporter, "denied", "the server denies access to the exporter"},
     {Reason::kStatus, PollOutcome::kRefusingWork, "status", "responds with an unexpected HTTP status"},
     {Reason::kRedirect, PollOutcome::kRefusingWork, "redirect",
-     "responds with a redirect that the check does not follow"},
+     "responds with a redirect that neither `redirects` nor `follow_other_hosts` allows"},
     {Reason::kRedirectLoop, PollOutcome::kRefusingWork, "redirect_loop", "redirects too often"},
     {Reason::kTextMissing, PollOutcome::kRefusingWork, "text_missing", "the response lacks the expected text"},
     {Reason::kTextForbidden, PollOutcome::kRefusingWork, "text_forbidden", "the response contains the forbidden text"},

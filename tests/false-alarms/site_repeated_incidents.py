@@ -103,7 +103,7 @@ def site_healthy_pings_limited(scene: Scene) -> None:
         return len(arrivals) > 1 and arrivals[-1] - arrivals[-2] > 0.5
 
     reply_to_pings(watch_router(scene, page=True), replies)
-    until("several polls have followed the loss", lambda: len(arrivals) > 12, 90)
+    until("several polls have followed the loss", lambda: len(arrivals) > 12, 150)
     assert scene.exporter.scrape().get("ha_recent_outages", scope="none/router") == 1, "the firewall's limit counts as loss"
 
 

@@ -41,6 +41,8 @@ struct KeptConnection {
   bool resumes = false;
   std::shared_ptr<HttpMemory> memory = nullptr;
   std::shared_ptr<Guarded<SharedCertificate>> verified = nullptr;  // Shared by all checks of the same server.
+  bool verifies_alone = false;                                     // `verified` is no longer shared.
+  std::optional<PeerCertificate> certificate = {};                 // The last one that `client` has seen.
   int status = 0;
   bool waits() const { return client != nullptr && client->waits(); }
 };

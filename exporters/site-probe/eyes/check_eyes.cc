@@ -8,7 +8,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kConfirmFailureAfter = 30s;
 constexpr int kPollsAfterLoss = 120;
 
 }  // namespace
@@ -26,16 +25,6 @@ Next PublicEye::Look(const Deadline& due) {
   board_->Post(
       {{eye, response->begin, response->end}, CheckLook{site_, kPublicCheck, std::move(response->result), address_}});
   return {std::move(status), next};
-}
-
-// A check with a long interval confirms its first failure early, or one lost packet would count for minutes. If that
-// attempt passes, it takes the place of the next regular one.
-Instant CheckEye::NextPoll(const CheckResult& result, Instant begin) const {
-  const Instant regular = schedule_.After(begin, check_.interval);
-  const bool recovered_early = result.passed() && last_failed_ && check_.interval > kConfirmFailureAfter;
-  if (result.rejected() || recovered_early) return regular + check_.interval;
-  const bool first_failure = !result.passed() && !last_failed_;
-  return first_failure ? std::min(regular, begin + kConfirmFailureAfter) : regular;
 }
 
 // One echo is enough for a healthy host. After a loss, more of them make its share precise.
@@ -64,19 +53,20 @@ Next CheckEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   static auto* first_polls = new FirstPolls();  // All checks share it, also those that a reload adds.
   if (!std::exchange(scheduled_, true))
-    return {absl::UnimplementedError("not yet"), first_polls->Reserve(begin, schedule_.After(begin, check_.interval))};
-  const bool server_fails = same_server_ != nullptr && same_server_->RetryAt();
-  if (server_fails && last_begin_ && begin - *last_begin_ < kProviderBackoffIntervals * check_.interval)
+    return {absl::UnimplementedError("not yet"), first_polls->Reserve(begin, schedule_.FirstSlot(begin))};
+  const bool site_fails = site_endpoint_ != nullptr && site_endpoint_->RetryAt();
+  const bool backs_off = site_fails && check_.name == kProviderCheck;
+  if (backs_off && last_begin_ && begin - *last_begin_ < kProviderBackoffIntervals * check_.interval)
     return {.status = {}, .at = begin + std::min<Duration>(check_.interval, 1s), .tried = false};
 
   CheckResult result = TryCheck(deadline);
-  Next next{result.ToStatus(), NextPoll(result, begin)};
+  Next next{result.ToStatus(), schedule_.Next(result, begin, site_fails)};
   last_begin_ = begin;
-  last_failed_ = !result.passed();
+  const bool passed = result.passed();
   result.failing_addresses = other_addresses_.Failing();
   const std::string served = result.wire.address;
   board_->Post(
       {{"check " + site_ + " " + check_.name, begin, Clock::now()}, CheckLook{site_, check_.name, std::move(result)}});
-  if (!last_failed_) TryOtherAddress(served, deadline);
+  if (passed) TryOtherAddress(served, deadline);
   return next;
 }

@@ -1,6 +1,5 @@
 #pragma once
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -15,29 +14,11 @@
 #include "common/verdict/eye_board.h"
 #include "exporters/site-probe/config.h"
 #include "exporters/site-probe/evidence.h"
+#include "exporters/site-probe/eyes/check_schedule.h"
 #include "exporters/site-probe/eyes/shared_endpoint.h"
 
 // The eyes that run checks, and their schedule. Each has a thread while it polls, so a target that hangs delays no
 // other.
-
-// Gives each eye a fixed slot within its interval. Hundreds of checks start together and would otherwise stay together,
-// so their handshakes would delay each other and need all their memory at once. The number of slots is limited, because
-// waking an idle processor costs as much as a quarter of a check.
-class PollSchedule {
- public:
-  explicit PollSchedule(const std::string& eye) : slot_(static_cast<int>(std::hash<std::string>()(eye) % kSlots)) {}
-
-  // The first slot after a poll that began at `begin`.
-  Instant After(Instant begin, Duration interval) const {
-    const Duration offset = interval * slot_ / kSlots;
-    const Duration since_last_slot = (begin.time_since_epoch() + offset) % interval;
-    return begin - since_last_slot + interval;
-  }
-
- private:
-  static constexpr int kSlots = 100;
-  const int slot_;
-};
 
 // Lets new checks poll before their first regular slot, but only two in a second. A short list thus has its results at
 // once, while a long one reaches its servers hardly faster than it will later. Thread-safe.
@@ -135,21 +116,20 @@ class OtherAddresses {
   Instant next_turn_ = Instant::min();
 };
 
-// Runs any other check. There may be hundreds, so it never speeds up and does not announce its polls to the board.
+// Runs any other check. There may be hundreds, so it does not announce its polls to the board.
 class CheckEye : public Collector {
  public:
-  // The check backs off while `same_server` fails. That endpoint may be null.
+  // While `site_endpoint` fails, the provider check backs off, and other checks may speed up. It may be null.
   CheckEye(std::shared_ptr<EyeBoard<SiteEvidence>> board, std::string site, CheckOptions check, NetworkPolicy network,
-           std::shared_ptr<SharedEndpoint> same_server)
+           std::shared_ptr<SharedEndpoint> site_endpoint)
       : board_(std::move(board)),
         site_(std::move(site)),
         check_(std::move(check)),
         network_(std::move(network)),
-        same_server_(std::move(same_server)) {}
+        site_endpoint_(std::move(site_endpoint)) {}
   Next Look(const Deadline& deadline) override;
 
  private:
-  Instant NextPoll(const CheckResult& result, Instant begin) const;
   CheckResult TryCheck(const Deadline& deadline);
   void TryOtherAddress(const std::string& served, const Deadline& deadline);
 
@@ -157,10 +137,9 @@ class CheckEye : public Collector {
   const std::string site_;
   const CheckOptions check_;
   const NetworkPolicy network_;
-  const std::shared_ptr<SharedEndpoint> same_server_;
-  const PollSchedule schedule_{site_ + " " + check_.name};
+  const std::shared_ptr<SharedEndpoint> site_endpoint_;
+  CheckSchedule schedule_{site_ + " " + check_.name, check_};
   bool scheduled_ = false;
-  bool last_failed_ = false;
   int lossy_polls_ = 0;  // For so many more polls, a ping counts several echoes.
   std::optional<Instant> last_begin_;
   KeptConnection connection_{.resumes = true};

@@ -47,13 +47,15 @@ class HttpAttempt {
               KeptConnection* kept)
       : check_(check), deadline_(deadline), memory_(std::move(memory)), kept_(kept) {}
 
-  CheckResult Run(const NetworkPolicy& network) {
+  // `first_hop` counts the redirects that have led to this server.
+  CheckResult Run(const NetworkPolicy& network, int first_hop = 0) {
     const Instant begin = Clock::now();
     route_ = FindRoute(check_, network, deadline_);
     result_.phases[0] = Clock::now() - begin;
     result_.reason = route_.reason;
     result_.detail = route_.error;
-    if (result_.passed()) FollowRedirects(network);
+    result_.wire.redirects = first_hop;
+    if (result_.passed()) FollowRedirects(network, first_hop);
     if (!result_.passed()) result_.detail = ErrorMessage();
     return std::move(result_);
   }
@@ -63,43 +65,32 @@ class HttpAttempt {
   bool keeps() const { return kept_ != nullptr && check_.keeps_connection; }
 
   // All requests to the same host use the same route.
-  void FollowRedirects(const NetworkPolicy& network) {
+  void FollowRedirects(const NetworkPolicy& network, int first_hop) {
     std::string url = waits() ? kept_->waiting_url : check_.url;
-    for (int hop = 0;; ++hop) {
+    for (int hop = first_hop;; ++hop) {
       result_.wire.redirects = hop;
       const std::string location = AtSameServer(check_, url, Request(url, hop > 0, ReadsBody(check_)));
       if (result_.reason != Reason::kRedirect) return;
       result_.detail = PrintableUrl(location);
-      if (!MayFollow(url, location)) {
-        if (!check_.follows_other_hosts || !MayLeaveFor(url, location)) return;
-        if (hop < check_.max_redirects) return GoOnAt(location, network);
-        result_.reason = Reason::kRedirectLoop;
-        return;
-      }
-      const bool same_page = hop < kSamePageRedirects && LeadsToSamePage(url, location);
+      const bool stays = MayFollow(url, location);
+      const std::optional<HttpCheck> other = stays ? std::nullopt : CheckAtOtherServer(check_, url, location);
+      if (!stays && !other) return;
+      const bool same_page =
+          stays && check_.follows_same_page && hop < kSamePageRedirects && LeadsToSamePage(url, location);
       if (hop >= check_.max_redirects && !same_page) {
         if (check_.max_redirects > 0) result_.reason = Reason::kRedirectLoop;
         return;
       }
+      if (other) return GoOnWith(*other, network, hop + 1);
       url = location;
     }
   }
 
-  // The other host gets nothing that was meant for this one. The address stays that of this one.
-  void GoOnAt(const std::string& location, const NetworkPolicy& network) {
-    const int redirects = result_.wire.redirects + 1;
-    HttpCheck other = check_;
-    other.url = location;
-    other.ForgetSecrets();
-    other.addresses.clear();
-    other.host_header.clear();
-    other.tls.server_name.clear();
-    other.tls.cert_file.clear();
-    other.tls.key_file.clear();
-    other.max_redirects -= redirects;
-    CheckResult last = HttpAttempt(other, deadline_, memory_, nullptr).Run(network);
+  // The address in the result stays that of this server.
+  void GoOnWith(const HttpCheck& other, const NetworkPolicy& network, int hop) {
+    CheckResult last = HttpAttempt(other, deadline_, memory_, nullptr).Run(network, hop);
     for (std::size_t i = 0; i < last.phases.size(); ++i) last.phases[i] += result_.phases[i];
-    last.wire.redirects += redirects;
+    last.has_left_server = true;
     last.wire.address = result_.wire.address;
     // Visitors need both certificates, so the one that expires first counts. A resumed session has shown neither.
     const auto& own = result_.certificate;
@@ -210,7 +201,6 @@ std::shared_ptr<Guarded<SharedCertificate>> SharedCertificateFor(const HttpCheck
   for (auto* part : {&tls.server_name, &tls.ca_file, &tls.cert_file, &tls.key_file}) server += '\n' + *part;
   server += '\n' + std::to_string(ip_version) + '\n' + (check.proxy ? ToText(check.proxy->address) : "");
   for (auto& address : check.addresses) server += '\n' + address;
-  if (check.follows_other_hosts) server += '\n' + check.url;  // Its certificate may be that of another host.
   return all->With([&](auto& servers) {
     std::erase_if(servers, [](auto& item) { return item.second.expired(); });
     if (auto known = servers[server].lock()) return known;
@@ -242,6 +232,9 @@ CheckResult TryWithSession(const HttpCheck& check, const NetworkPolicy& network,
   // The server may only reject the session, which users do not have.
   if (resumes && result.reason == Reason::kTlsFailed)
     result = HttpAttempt(check, deadline, MakeHttpMemory(), &kept).Run(network);
+  // Other checks of this server do not verify the server to which this one is redirected.
+  if (result.has_left_server && !std::exchange(kept.verifies_alone, true))
+    kept.verified = std::make_shared<Guarded<SharedCertificate>>();
   kept.verified->With([&](SharedCertificate& server) {
     if (result.has_bad_certificate() || result.reason == Reason::kTlsFailed)
       server.failed_at = Clock::now();
@@ -262,5 +255,10 @@ CheckResult TryHttp(const HttpCheck& check, const NetworkPolicy& network, const 
   const bool resumes = kept != nullptr && kept->resumes && !check.keeps_connection && check.url.starts_with("https:");
   if (resumes) return TryWithSession(check, network, deadline, *kept);
   auto cookies = check.max_redirects > 0 ? MakeHttpMemory() : nullptr;
-  return HttpAttempt(check, deadline, std::move(cookies), kept).Run(network);
+  CheckResult result = HttpAttempt(check, deadline, std::move(cookies), kept).Run(network);
+  if (kept == nullptr || !check.keeps_connection) return result;
+  // A kept client resumes its session when the server has closed the connection, and then sees no certificate.
+  if (result.wire.tls && !result.certificate) result.certificate = kept->certificate;
+  kept->certificate = result.certificate ? result.certificate : kept->certificate;
+  return result;
 }

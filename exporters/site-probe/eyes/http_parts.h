@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,18 +34,18 @@ bool ReadsBody(const HttpCheck& check);
 // Clear evidence comes first: an unexpected status decides, whatever happens to the rest of the response.
 void JudgeResponse(const HttpCheck& check, const HttpTrace& trace, const HttpReply* reply, CheckResult& result);
 
-// A redirect never leaves the configured host, so that neither the check's
-// credentials nor its connections go anywhere else.
+// Redirects. The check's credentials go only to the configured server, and no redirect leads from https to http.
 
 // Returns `location`. If that names the check's Host header, the result names the host of `url` instead.
 std::string AtSameServer(const HttpCheck& check, const std::string& url, const std::string& location);
 
 // Whether both URLs have the same host, and either the same port or a step from http to https.
 bool MayFollow(const std::string& from, const std::string& to);
+// Returns the check that continues at another server, where MayFollow() is false. It is absent if the check may not go
+// there. It has nothing that was meant for the first server.
+std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::string& from, const std::string& to);
 // Whether the page behind this redirect decides the check, even if the redirect's own status is an accepted one.
 bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location);
-// Whether a check that follows other hosts may go there: never from https to http, and not with a user in the URL.
-bool MayLeaveFor(const std::string& from, const std::string& to);
 
 // Whether a redirect leads to the same page, by https or with a trailing slash. Sites add such redirects at any time,
 // and that is no outage.

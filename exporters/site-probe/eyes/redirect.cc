@@ -14,6 +14,16 @@ std::string PathOf(const std::string& url) {
   return url.substr(std::min(url.find_first_of("/?#", url.find("//") + 2), url.size()));
 }
 
+bool DiffersByWww(const std::string& a, const std::string& b) {
+  return EqualsIgnoringCase("www." + a, b) || EqualsIgnoringCase(a, "www." + b);
+}
+
+// No redirect leads from https to http, or to another server with a user in the URL.
+bool MayLeaveFor(const std::string& from, const std::string& to) {
+  if (!to.starts_with("https://") && !(to.starts_with("http://") && SchemeOf(from) == "http")) return false;
+  return to.substr(0, to.size() - PathOf(to).size()).find('@') == to.npos;
+}
+
 }  // namespace
 
 std::string AtSameServer(const HttpCheck& check, const std::string& url, const std::string& location) {
@@ -32,16 +42,39 @@ bool MayFollow(const std::string& from, const std::string& to) {
   return EqualsIgnoringCase(HostOfUrl(from), HostOfUrl(to)) && (upgrades || same_origin);
 }
 
+std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::string& from, const std::string& to) {
+  if (!MayLeaveFor(from, to)) return std::nullopt;
+  HttpCheck other = check;
+  other.url = to;
+  other.ForgetSecrets();
+  other.tls.cert_file.clear();
+  other.tls.key_file.clear();
+  const std::string host = HostOfUrl(to);
+  if (check.follows_related && EqualsIgnoringCase(host, HostOfUrl(from))) return other;  // Only the port differs.
+
+  const bool is_virtual_host = !check.host_header.empty();
+  const std::string own_name = HostOfUrl(is_virtual_host ? check.host_header : from);
+  if (!check.follows_other_hosts && !(check.follows_related && DiffersByWww(own_name, host))) return std::nullopt;
+  other.addresses.clear();
+  other.host_header.clear();
+  other.tls.server_name.clear();
+  if (!is_virtual_host || check.follows_other_hosts) return other;
+
+  // The check tests one server. The name with www may resolve to another one, which would hide a failure of this one.
+  const std::size_t authority = to.find("//") + 2;
+  other.host_header = to.substr(authority, to.size() - PathOf(to).size() - authority);
+  other.tls.server_name = host;
+  other.url = AtSameServer(other, from, to);
+  return other;
+}
+
 bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location) {
   const bool expects_redirect =
       !check.statuses.empty() && std::ranges::all_of(check.statuses, [](int status) { return status / 100 == 3; });
   if (location.empty() || expects_redirect) return false;
-  return check.follows_other_hosts || (check.max_redirects > 0 && MayFollow(from, AtSameServer(check, from, location)));
-}
-
-bool MayLeaveFor(const std::string& from, const std::string& to) {
-  if (!to.starts_with("https://") && !(to.starts_with("http://") && SchemeOf(from) == "http")) return false;
-  return to.substr(0, to.size() - PathOf(to).size()).find('@') == to.npos;
+  if (check.follows_other_hosts) return true;
+  const std::string to = AtSameServer(check, from, location);
+  return check.max_redirects > 0 && (MayFollow(from, to) || CheckAtOtherServer(check, from, to));
 }
 
 bool LeadsToSamePage(const std::string& from, const std::string& to) {

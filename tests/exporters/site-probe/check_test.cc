@@ -38,6 +38,7 @@ TEST(HttpCheck, JudgesTheStatus) {
   // A DNS provider counts a redirect to a login page as healthy, and a 403 as unhealthy.
   auto provider = [](HttpCheck c) {
     c.as_provider = true;
+    c.max_redirects = 0;
     return c;
   };
   EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: /login\r\n"), provider), "passed");
@@ -61,8 +62,9 @@ TEST(HttpCheck, FollowsARedirectToAnotherServerOnRequestAndWithoutSecrets) {
     return Ask(check);
   };
   const std::string url = CheckAt(other).url;
-  EXPECT_EQ(follow(url, false, 5).reason, Reason::kRedirect);
-  EXPECT_EQ(follow(url, true, 0).reason, Reason::kRedirectLoop);
+  EXPECT_EQ(follow("http://localhost:" + std::to_string(other.port()), false, 5).reason, Reason::kRedirect);
+  EXPECT_TRUE(follow("http://localhost:" + std::to_string(other.port()), true, 5).passed());
+  EXPECT_EQ(follow(url, true, 0).reason, Reason::kRedirect);
   EXPECT_EQ(follow("http://me:pw@" + url.substr(7), true, 5).reason, Reason::kRedirect);
   const CheckResult result = follow(url, true, 1);
   EXPECT_TRUE(result.passed()) << result.detail;
@@ -253,8 +255,9 @@ TEST(HttpCheck, DistinguishesBrokenResponses) {
   }
 }
 
-TEST(HttpCheck, FollowsRedirectsOnlyOnTheSameHostAndPort) {
+TEST(HttpCheck, OfThePublicUrlFollowsRedirectsOnlyOnTheSameHostAndPort) {
   auto follows = [](HttpCheck c) {
+    c.follows_related = false;
     c.max_redirects = 2;
     return c;
   };

@@ -206,7 +206,7 @@ TEST(Redirects, AreFollowedOnRequestAlthoughTheirStatusIsAccepted) {
   Peer login(Responds(HttpResponse(502)));
   Peer front([&](const Socket& s) {
     const std::string request = ReadRequest(s);
-    std::string location = OriginOf(login);
+    std::string location = "http://localhost:" + std::to_string(login.port());
     if (request.starts_with("GET /near ")) location = "/broken";
     if (request.starts_with("GET /loop ")) location = "/loop";
     const int status = request.starts_with("GET /broken ") ? 502 : 302;
@@ -230,6 +230,7 @@ TEST(Redirects, ToTheSamePageAreFollowed) {
     Peer plain(Responds(HttpResponse(301, "", "Location: " + location + "\r\n")));
     HttpCheck check = site.Check();
     check.url = OriginOf(plain) + "/ready";
+    check.max_redirects = 0;  // As for the public URL.
     return std::string(ReasonName(TryHttp(check, {}, Deadline::In(20s)).reason));
   };
   EXPECT_EQ(ask("https://" + host + "/ready"), "passed");

@@ -65,7 +65,7 @@ void BadServers::AddHttp() {
            Case{"other-json", Fault("wrong-json", ", json: /state=running"), "json_differs"},
            Case{"empty", Fault("empty", ", text: x"), "text_missing"},
            Case{"error", Fault("error"), "status"},
-           Case{"redirect", Fault("redirect", ", redirects: 3"), "redirect"},
+           Case{"redirect", Fault("redirect", ", status: [200]"), "redirect"},
            Case{"loop", Fault("loop", ", redirects: 3"), "redirect_loop"},
            Case{"forbidden", "url: \"http://127.0.0.99:" + SiteLab::The()["HTTP_PORT"] + "/\"", "address_denied"},
        })
