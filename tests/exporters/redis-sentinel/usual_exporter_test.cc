@@ -176,7 +176,7 @@ TEST(RedisDropIn, WatchesASentinelAtAnyPortAsOne) {
   replay.Step(poll);
   EXPECT_THAT(replay.deployment.sentinels(), ElementsAre(server));
   EXPECT_THAT(replay.deployment.sets(), IsEmpty());
-  for (const std::string& sentinel : {server, kSentinels[1], kSentinels[2]})
+  for (const char* sentinel : {server.c_str(), "10.88.0.12:26379", "10.88.0.13:26379"})
     replay.Step(SentinelEvidence(7, 7.01, sentinel, {ViewOf(sentinel, k1)}));
   EXPECT_EQ(replay.deployment.AnnouncedMaster("mymaster"), k1);
   EXPECT_FALSE(replay.deployment.options().redis_nodes);
