@@ -83,25 +83,33 @@ TEST(BackupZooLab, EveryValidFileRestoresCompletely) {
   EXPECT_GT(part, 10);
 }
 
-// Each kind of dump is checked in each container, intact and damaged at random positions. `sums`: a flipped byte shows.
+// Each kind of dump is checked in each container, intact and damaged at random positions.
 struct Container {
   std::string ending, command;
-  bool sums;
+  std::string unpack = {};  // The reverse command. Empty if the container has no checksum that would reveal a flip.
 };
 const std::vector<Container> kContainers = {
-    {"", "cat", false},
-    {".gz", "gzip -c", true},
-    {".gz.gz", "gzip -c | gzip -1c", true},
-    {".xz", "xz -0c", true},
-    {".xz", "xz -0c && head -c 512 /dev/zero", true},
-    {".zst", "zstd -qc", true},
-    {".zst", "zstd -qc --long=28", true},
-    {".zst", "pzstd -qc", true},
-    {".lz4", "lz4 -qc", true},
-    {".lz4", "lz4 -qlc", false},
-    {".bz2", "bzip2 -c", true},
-    {".pack", "cat >\"$0.in\" && tar -cf - -C / \"${0#/}.in\"", false},
-    {".pack.gz", "gzip -c >\"$0.in.gz\" && tar -czf - -C / \"${0#/}.in.gz\"", true}};
+    {"", "cat"},
+    {".gz", "gzip -c", "gzip -dc"},
+    {".gz.gz", "gzip -c | gzip -1c", "gzip -dc | gzip -dc"},
+    {".xz", "xz -0c", "xz -dc"},
+    {".xz", "xz -0c && head -c 512 /dev/zero", "xz -dc"},
+    {".zst", "zstd -qc", "zstd -qdc"},
+    {".zst", "zstd -qc --long=28", "zstd -qdc --long=28"},
+    {".zst", "pzstd -qc", "zstd -qdc"},
+    {".lz4", "lz4 -qc", "lz4 -qdc"},
+    {".lz4", "lz4 -qlc"},
+    {".bz2", "bzip2 -c", "bzip2 -dc"},
+    {".pack", "cat >\"$0.in\" && tar -cf - -C / \"${0#/}.in\""},
+    {".pack.gz", "gzip -c >\"$0.in.gz\" && tar -czf - -C / \"${0#/}.in.gz\"", "tar -xzOf - | gzip -dc"}};
+
+// Whether the real tool turns `packed` into the contents of the file `original`, without any error.
+bool UnpacksTo(const std::string& unpack, const std::string& packed, const std::string& original) {
+  const std::string file = zoo["ZOO"] + "/to-unpack";
+  WriteText(file, packed);
+  const std::string script = "{ " + unpack + "; } <\"$0\" | cmp - \"$1\"";
+  return RunCommand({"bash", "-o", "pipefail", "-c", script, file, original}, Deadline::In(60s * kSlower)).code == 0;
+}
 
 FileState StateOf(const std::string& name, std::string_view bytes) {
   ContentsCheck check(name, Contents::kAuto);
@@ -117,13 +125,15 @@ TEST(BackupZooLab, EveryContainerFormatWorksWithEveryDump) {
   int whole = 0, damaged = 0, restored = 0;
   for (std::string kind : {"plain/d.sql", "custom/d.dump", "custom_plain/d.dump", "tar/d.tar"}) {
     const std::string source = zoo["ZOO"] + "/" + kind, name = kind.substr(kind.find('/') + 1);
-    for (auto& [ending, command, sums] : kContainers) {
+    for (auto& [ending, command, unpack] : kContainers) {
       const std::string file = folder + "/" + name + ending;
       auto made = RunCommand({"sh", "-c", "{ " + command + "; } <\"$1\" >\"$0\"; rm -f \"$0\".in*", file, source},
                              Deadline::In(60s * kSlower));
       ASSERT_EQ(made.code, 0) << command << made.output;
       const std::string bytes = ReadText(file);
       EXPECT_EQ(FileStateName(StateOf(file, bytes)), "valid") << kind << " | " << command;
+      const bool sums = !unpack.empty();
+      EXPECT_TRUE(!sums || UnpacksTo(unpack, bytes, source)) << kind << " | " << command;
       ++whole;
       for (int i = 0; i < 4; ++i) {
         // Bytes after the last statement or block may be missing without harm.
@@ -132,8 +142,9 @@ TEST(BackupZooLab, EveryContainerFormatWorksWithEveryDump) {
             << kind << " | " << command << ", cut at " << at;
         std::string flipped = bytes;
         flipped[at] = static_cast<char>(~flipped[at]);
-        if (sums) {
-          EXPECT_NE(StateOf(file, flipped), FileState::kValid) << kind << " | " << command << ", flipped at " << at;
+        // A checksum covers the contents. A flip leaves them intact if a match then points to an equal string.
+        if (sums && StateOf(file, flipped) == FileState::kValid) {
+          EXPECT_TRUE(UnpacksTo(unpack, flipped, source)) << kind << " | " << command << ", flipped at " << at;
         }
         damaged += 1 + sums;
       }
