@@ -11,6 +11,7 @@
 #include "common/system/errors.h"
 #include "common/verdict/words.h"
 #include "exporters/sentinelctl/command.h"
+#include "exporters/sentinelctl/live/local_exporters.h"
 #include "exporters/sentinelctl/live/names.h"
 #include "exporters/sentinelctl/live/placement.h"
 #include "exporters/sentinelctl/live/status.h"
@@ -23,14 +24,15 @@ constexpr Duration kSnapshotTimeout = std::chrono::seconds(10);
 constexpr Duration kResolveTimeout = std::chrono::seconds(10);
 constexpr Duration kWaitPollInterval = std::chrono::seconds(1);
 
-absl::StatusOr<std::vector<ExporterAddress>> ChosenExporters(const CommandLine& command) {
+absl::StatusOr<std::vector<ExporterAddress>> ChosenExporters(const CommandLine& command, InDoubt in_doubt) {
   std::vector<ExporterAddress> exporters;
   for (const std::string& given : FindFlag(command.flags, "exporter").given) {
     const auto url = ServerUrl("exporter", given);
     if (!url.ok()) return url.status();
     exporters.push_back({*url, true});
   }
-  return exporters.empty() && command.prometheus.empty() ? LocalExporters() : exporters;
+  if (!exporters.empty() || !command.prometheus.empty()) return exporters;
+  return LocalAddresses(FoldersOfThisProcess(), in_doubt);
 }
 
 // Returns the document of --json, which ends with `members`.
@@ -49,7 +51,7 @@ struct WhatIfOptions {
 };
 
 absl::StatusOr<WhatIfOptions> ReadWhatIfOptions(const CommandLine& command) {
-  const auto exporters = ChosenExporters(command);
+  const auto exporters = ChosenExporters(command, InDoubt::kRequire);
   if (!exporters.ok()) return exporters.status();
   const auto max_age = ParseDuration(command.Get("max-age"));
   if (!max_age.ok()) return Named("--max-age", max_age.status());
@@ -216,10 +218,12 @@ std::string WhatIfText(const WhatIfAnswer& answer, const std::vector<ReportedFor
 
 Result RunStatus(const CommandLine& command) {
   if (!command.operands.empty()) return Fail("status takes no NAME");
-  const auto exporters = ChosenExporters(command);
+  const auto exporters = ChosenExporters(command, InDoubt::kSkip);
   if (!exporters.ok()) return Fail(exporters.status());
   const Snapshot snapshot = ReadExporters(command.access, *exporters, Deadline::In(kSnapshotTimeout));
-  for (const std::string& gap : snapshot.gaps) Warn(gap);
+  // The text lists the gaps too, and a terminal shows both streams.
+  if (command.Has("json") || !isatty(STDOUT_FILENO))
+    for (const std::string& gap : snapshot.gaps) Warn(gap);
   Result result = snapshot.gaps.empty() ? Result::kYes : Result::kUnknown;
   JsonArray items;
   for (const Report& service : snapshot.services) {
@@ -230,7 +234,7 @@ Result RunStatus(const CommandLine& command) {
                                {"next", CardJson(service.next)}});
   }
   if (command.Has("json")) return Print(ResultJson(result, snapshot.gaps, {{"services", items}}), result);
-  return Print(StatusWithSitesText(snapshot), result);
+  return Print(StatusWithSitesText(snapshot) + GapsText(snapshot.gaps), result);
 }
 
 Result RunWhatIf(const CommandLine& command) {

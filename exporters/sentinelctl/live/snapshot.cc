@@ -1,7 +1,5 @@
 #include "exporters/sentinelctl/live/snapshot.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <iterator>
 #include <thread>
@@ -50,16 +48,6 @@ Reporter SilentReporterAt(const std::string& url) {
 
 }  // namespace
 
-std::vector<ExporterAddress> LocalExporters() {
-  std::vector<ExporterAddress> all;
-  int port = 10061;
-  for (const std::string name : {"postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe"}) {
-    const bool installed = access(("/usr/bin/" + name + "-exporter").c_str(), X_OK) == 0;
-    all.push_back({"127.0.0.1:" + std::to_string(port++), installed});
-  }
-  return all;
-}
-
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
   snapshot.reporters.push_back(ReporterAt(url, reports));
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
@@ -102,10 +90,12 @@ Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>&
   }
   Snapshot snapshot;
   for (std::size_t i = 0; i < exporters.size(); ++i) {
-    const auto& [url, required] = exporters[i];
+    const auto& [url, required, why_required] = exporters[i];
     if (!bodies[i].ok()) {
-      if (!required && IsRefused(bodies[i].status())) continue;
+      const bool is_closed = IsRefused(bodies[i].status());
+      if (!required && is_closed) continue;
       snapshot.gaps.emplace_back(bodies[i].status().message());
+      if (is_closed && !why_required.empty()) snapshot.gaps.back() += ". " + why_required;
       snapshot.reporters.push_back(SilentReporterAt(url));
     } else if (auto reports = ReadReportJson(*bodies[i]); reports.ok()) {
       AddReports(url, *std::move(reports), snapshot);

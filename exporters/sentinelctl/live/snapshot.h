@@ -33,11 +33,9 @@ struct Snapshot {
 
 struct ExporterAddress {
   std::string url;
-  bool required;  // Otherwise a closed port means that the exporter is not installed.
+  bool required;                  // Otherwise a closed port means that the exporter is not in use.
+  std::string why_required = {};  // It follows the error if the port is closed.
 };
-
-// The default addresses of the five exporters on this machine. Those that are installed are required.
-std::vector<ExporterAddress> LocalExporters();
 
 // Queries the exporters concurrently.
 Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>& exporters, const Deadline& deadline);

@@ -4,6 +4,7 @@
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/site_summary.h"
+#include "common/text/redact.h"
 #include "common/verdict/words.h"
 
 namespace sentinelctl {
@@ -32,7 +33,13 @@ const Forecast* FirstUnknownForecast(const Report& service) {
   return nullptr;
 }
 
+bool IsOfBackups(const Report& service) {
+  return std::ranges::count(service.forecasts, "backup", &Forecast::service) > 0;
+}
+
 Result SurvivalOf(const Report& service) {
+  // The exporter can neither look into some healthy backups, such as restic's, nor see where they are.
+  if (IsOfBackups(service)) return service.next.survival == Survival::kNo ? Result::kNo : Result::kYes;
   if (service.next.survival == Survival::kNotJudged) return Result::kYes;  // The service has no redundancy to judge.
   if (IsUnsure(service)) return Result::kUnknown;
   if (!WouldSurvive(service)) return Result::kNo;
@@ -85,6 +92,12 @@ std::string StatusWithSitesText(Snapshot snapshot) {
   std::string text = StatusText(std::move(outages));
   for (const ReportCard& card : sites.cards) text += CardText(card);
   return text + details + StatusText(std::move(others));
+}
+
+std::string GapsText(const std::vector<std::string>& gaps) {
+  std::string text;
+  for (const std::string& gap : gaps) text += MarkOf(Grade::kUnknown).second + Redacted(OneLine(gap)) + "\n";
+  return text;
 }
 
 Result ResultOf(const Report& service) {

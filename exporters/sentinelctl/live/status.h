@@ -12,6 +12,8 @@ namespace sentinelctl {
 std::string StatusText(std::vector<Report> services);
 // The same, but as on /service, the failure of a site or link stands in for the services that it explains.
 std::string StatusWithSitesText(Snapshot snapshot);
+// Returns a line for each reason why the list of services may be incomplete.
+std::string GapsText(const std::vector<std::string>& gaps);
 
 // Yes if the service is healthy and would survive the next failure.
 Result ResultOf(const Report& service);

@@ -77,11 +77,20 @@ TEST(Status, PrintsNoEscapeCodeOfAQuotedMessage) {
   EXPECT_EQ(testing::internal::GetCapturedStdout(), "Why:  [31mfailed\n");
 }
 
-TEST(Status, DefaultsToThePortsOfTheFiveExportersOnLoopback) {
-  std::vector<std::string> urls;
-  for (const ExporterAddress& exporter : LocalExporters()) urls.push_back(exporter.url);
-  EXPECT_EQ(urls, (std::vector<std::string>{"127.0.0.1:10061", "127.0.0.1:10062", "127.0.0.1:10063", "127.0.0.1:10064",
-                                            "127.0.0.1:10065"}));
+TEST(Status, ABackupIsHealthyEvenIfItsLocationOrContentsAreHidden) {
+  Report backup = Service(Grade::kGood, Survival::kYes);
+  backup.forecasts = {{"backup", "orders", "part", "repository", After::kUnknown, "No other backup is known."}};
+  EXPECT_EQ(ResultOf(backup), Result::kYes);
+  EXPECT_THAT(StatusText({backup}), testing::Not(testing::HasSubstr("fails")));
+  backup.next = CardTitled(Survival::kUnknown, "It is unknown whether these could be restored: orders");
+  EXPECT_EQ(ResultOf(backup), Result::kYes);
+  EXPECT_THAT(StatusText({backup}), testing::HasSubstr(backup.next.title));
+  backup.next = CardTitled(Survival::kNo, "These could not be restored: orders");
+  EXPECT_EQ(ResultOf(backup), Result::kNo);
+}
+
+TEST(Status, ListsWhatIsMissingBesideTheServices) {
+  EXPECT_EQ(GapsText({"db1:10061: refused"}), "UNKNOWN  db1:10061: refused\n");
 }
 
 }  // namespace sentinelctl::status_test
