@@ -72,6 +72,7 @@ absl::Status Folder::ForEach(const Visit& visit, const Deadline& deadline) {
   }
   space_ = SpaceOf(top.fd());
   links_ = others_ = folders_ = 0;
+  has_named_folder_ = false;
   unlisted_.clear();
   return ListBelow(std::move(top), "", names_.depth(), deadline, visit);
 }
@@ -126,7 +127,9 @@ absl::Status Folder::ListBelow(Descriptor folder, const std::string& below, int 
                       : opened;
       if (absl::IsDeadlineExceeded(listed)) return listed;
       if (!listed.ok()) unlisted_.push_back({name, UnixSeconds(s.st_mtim), listed});
-      folders_ += listed.ok() && only_dump && !found;
+      const bool lacks_backup = listed.ok() && only_dump && !found;
+      folders_ += lacks_backup;
+      has_named_folder_ |= lacks_backup && !names_.takes_any();
     } else if (S_ISREG(s.st_mode) && match) {
       BackupFile file = ListedFile(name, s.st_size, UnixSeconds(s.st_mtim), Version(s), *match);
       visit(&file);
@@ -141,6 +144,9 @@ absl::Status Folder::ListBelow(Descriptor folder, const std::string& below, int 
 }
 
 std::string Folder::Hint() const {
+  if (has_named_folder_ && too_deep() == 0)
+    return "`names` matches only folders without a base backup or a dump in directory format; to find the files in "
+           "them, append a pattern such as '/*.dump'";
   if (folders_ == 0 || others_ + links_ > 0 || too_deep() > 0) return "";
   return "there are only folders, and `names` does not search them; use a pattern such as '**.sql.gz'";
 }

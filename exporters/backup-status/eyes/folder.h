@@ -36,7 +36,8 @@ class Folder : public Source {
   std::vector<UnlistedFolder> unlisted_;
   int links_ = 0;
   int others_ = 0;
-  int folders_ = 0;        // Folders without a backup that were not searched.
-  std::string open_name_;  // The file that is being read.
+  int folders_ = 0;                // Folders without a backup that were not searched.
+  bool has_named_folder_ = false;  // One of those has the name of a backup.
+  std::string open_name_;          // The file that is being read.
   Descriptor open_;
 };

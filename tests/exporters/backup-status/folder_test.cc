@@ -218,6 +218,7 @@ TEST_F(FolderTest, APatternThatMatchesNothingIsReported) {
                 HasSubstr(folder == "2026/12" ? "only folders, and `names` does not search them" : "disk is empty"));
     std::filesystem::create_directory(directory_ / folder);
   }
+  EXPECT_THAT(look("%Y"), HasSubstr("append a pattern such as '/*.dump'"));
   for (int i = 0; i < 3; ++i) {
     const std::string name = "latest" + std::to_string(i) + ".gz";
     ASSERT_EQ(symlink("elsewhere", (directory_ / name).c_str()), 0);
