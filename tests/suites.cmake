@@ -48,6 +48,8 @@ lab_tests(backup-status 1200 backup-status
   BASIC BackupWalLab.AGapThatPgbackrestMisses*
   SLOW BackupZooLab.EveryValidFileRestoresCompletely Release/PhysicalBackupLab.* BackupRecipesLab.CloudNativePgRecipeWorks
   StandbyBackupLab.*)
+add_dependencies(backup-status_lab_test sentinelctl-exporter)
+target_compile_definitions(backup-status_lab_test PRIVATE SENTINELCTL="$<TARGET_FILE:sentinelctl-exporter>")
 lab_tests(pihole 600
   BASIC PiholeStatesLab.WatchesARealServerByDnsAlone:PiholeStatesLab.StoppedAndHung*
   SLOW PiholeSeatsLab.NeverMoreThanOneInAThousandPollsWithRestarts)

@@ -143,6 +143,7 @@ WalOptions ReadWal(Fields fields) {
   w.grace = fields.Time("grace", 10min, 0s, 24h);
   // A base backup forces a segment switch, so nightly backups keep even an idle server within this default.
   w.max_age = fields.Time("max_age", 26h, 1s, kYears);
+  w.has_max_age = fields.Has("max_age");
   w.server = fields.String("server");
   if (w.server.find("password") != w.server.npos || w.server.find("://") != w.server.npos)
     fields.Error("server",

@@ -76,9 +76,10 @@ struct WalOptions {
   SourceOptions source;
   std::uint64_t segment_bytes = 0;
   Duration interval{};
-  Duration grace{};      // How long after its successor a segment may arrive.
-  Duration max_age{};    // Of the newest segment.
-  std::string server{};  // The connection string of the server that writes the WAL. Empty if it is not queried.
+  Duration grace{};    // How long after its successor, or after the server has completed it, a segment may arrive.
+  Duration max_age{};  // Of the newest segment.
+  bool has_max_age = false;  // It was configured, and so holds even while a completed segment is overdue.
+  std::string server{};      // The connection string of the server that writes the WAL. Empty if it is not queried.
   bool operator==(const WalOptions&) const = default;
 };
 

@@ -103,9 +103,10 @@ std::vector<CoverageGap> CoverageGapsOf(const BackupOptions& backup, bool has_dr
   if (!backup.has_retention && !backup.HasOnlyReports())
     gaps.push_back({"No alert fires if the backups do not reach back far enough.", {"retention: 7d"}, entry});
   if (backup.pgbackrest && !backup.wal)
-    gaps.push_back({"These backups restore only with the WAL archive, which is not checked.",
-                    {"wal: {directory: /REPOSITORY/archive/STANZA}"},
-                    entry});
+    gaps.push_back(
+        {"These backups restore only with the WAL archive, which is not checked.",
+         {"wal: {directory: /REPOSITORY/archive/STANZA, server: host=HOST dbname=postgres user=ROLE passfile=FILE}"},
+         entry});
   if (!has_drills)
     gaps.push_back({"If you run sentinelctl restore-drill regularly, an alert fires when it fails or is overdue.",
                     {"max_age: 35d"},

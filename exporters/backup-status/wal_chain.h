@@ -27,10 +27,11 @@ struct WalArchive {
   std::set<std::uint32_t> opaque_histories;     // The timelines of the others, which may be compressed or encrypted.
   std::vector<BaseBackup> backups;              // From the backup history files.
   std::optional<std::uint64_t> written;         // The number of the segment that the server is writing.
-  std::uint64_t system_id = 0;         // In the header of the segment that was archived last, or 0 if it is unknown.
-  double newest = 0;                   // When that was.
-  std::uint64_t server_system_id = 0;  // According to the server, or 0.
-  bool switches_in_time = false;       // The server is a primary whose archive_timeout is within wal.max_age.
+  std::uint64_t system_id = 0;            // In the header of the segment that was archived last, or 0 if it is unknown.
+  double newest = 0;                      // When that was.
+  std::uint64_t server_system_id = 0;     // According to the server, or 0.
+  bool switches_in_time = false;          // The server is a primary whose archive_timeout is within wal.max_age.
+  std::optional<double> archive_timeout;  // In seconds. Unknown unless the server is a primary.
 };
 
 struct WalChain {

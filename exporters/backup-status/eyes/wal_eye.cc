@@ -18,7 +18,7 @@ constexpr Duration kRecheckAfter = 30s;
 constexpr char kPosition[] =
     "select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0'::pg_lsn, "
     "pg_size_bytes(current_setting('wal_segment_size')), "
-    "case when pg_is_in_recovery() then 0 else extract(epoch from current_setting('archive_timeout')::interval)::int "
+    "case when pg_is_in_recovery() then -1 else extract(epoch from current_setting('archive_timeout')::interval)::int "
     "end, "
     "has_function_privilege('pg_control_system()', 'execute')";
 // A separate statement, because a provider may have revoked the function.
@@ -173,6 +173,7 @@ absl::StatusOr<WalArchive> WalEye::Read(const Deadline& deadline) {
   archive.newest = cluster.latest.modified;
   archive.server_system_id = server_system_id_;
   archive.switches_in_time = switches_in_time_;
+  archive.archive_timeout = archive_timeout_;
   // A new cluster in an old archive starts again with low numbers. The segments of the old one are of no use to it.
   const std::uint64_t highest_id = HeaderOf(cluster.highest, deadline).system_id;
   const bool is_mixed = archive.system_id != 0 && highest_id != 0 && highest_id != archive.system_id;
@@ -211,6 +212,7 @@ absl::StatusOr<std::uint64_t> WalEye::QueryServer(const Deadline& deadline) {
   if (!position || bytes == 0) return absl::DataLossError("psql: no position in the WAL: " + *answer);
   server_bytes_ = bytes;
   switches_in_time_ = archive_timeout > 0s && archive_timeout <= options_.max_age;
+  archive_timeout_ = archive_timeout >= 0s ? std::optional(Seconds(archive_timeout)) : std::nullopt;
   server_system_id_ = 0;
   if (hides_system_id) return *position;
   const auto id =

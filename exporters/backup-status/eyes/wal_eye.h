@@ -33,6 +33,7 @@ class WalEye : public Collector {
   std::optional<std::uint64_t> server_bytes_;  // The segment size according to the server.
   std::uint64_t server_system_id_ = 0;
   bool switches_in_time_ = false;                      // As in WalArchive.
+  std::optional<double> archive_timeout_;              // Likewise.
   std::optional<std::uint64_t> written_;               // Likewise, as of the previous poll.
   std::deque<std::pair<BackupFile, Header>> headers_;  // Of the last few segments that were read.
   int cluster_ = 0;                                    // The current cluster, if the archive holds several.

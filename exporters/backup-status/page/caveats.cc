@@ -44,7 +44,38 @@ bool NeedsUnwatchedWal(const BackupSnapshot& backup) {
   return !backup.options.wal && (backup.options.pgbackrest || has_metadata);
 }
 
+// Returns a clause with the reason, followed by the remedy, or "".
+std::string WhyArchivingMayStopUnnoticed(const BackupSnapshot& backup) {
+  constexpr double kSoonSeconds = 1800;
+  if (!backup.options.wal) return NeedsUnwatchedWal(backup) ? "the archive is not checked. Configure it as `wal`." : "";
+  const WalOptions& wal = backup.options.wal.value();
+  const std::string max_age = InWords(Seconds(wal.max_age));
+  if (Seconds(wal.interval) > kSoonSeconds) return "the archive is rarely listed. Lower wal.interval.";
+  if (Seconds(wal.max_age) <= kSoonSeconds) return "";
+  if (wal.server.empty())
+    return "it looks like an idle server for " + max_age +
+           ". Add `server: host=HOST dbname=postgres user=ROLE passfile=FILE` to `wal`.";
+  if (backup.wal_server_health && !backup.wal_server_health->status.ok())
+    return "wal.server cannot be queried. Install psql, and check the connection string.";
+  if (wal.has_max_age) return "wal.max_age allows " + max_age + ". Remove that key, or lower it.";
+  if (!backup.wal) return "";  // The archive's own error is reported.
+  if (!backup.archive_timeout)
+    return "wal.server is a standby, which does not reveal archive_timeout. Name the primary.";
+  const double timeout = *backup.archive_timeout;
+  if (timeout > 0 && timeout + Seconds(wal.grace) <= kSoonSeconds) return "";
+  if (timeout > 0 && Seconds(wal.grace) > timeout) return "a segment may be late by wal.grace. Lower that key.";
+  return "archive_timeout is " + (timeout > 0 ? InWords(timeout) : "0") +
+         ", so a quiet server rarely completes a segment. Set archive_timeout = '5min' in PostgreSQL.";
+}
+
 }  // namespace
+
+std::string ArchivingNoticeOf(const BackupSnapshot& backup) {
+  const std::string why = WhyArchivingMayStopUnnoticed(backup);
+  if (why.empty()) return "";
+  return "The exporter cannot notice within minutes that WAL archiving of " + backup.options.name +
+         " has stopped: " + why;
+}
 
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup) {
   std::vector<Caveat> caveats;

@@ -40,6 +40,8 @@ struct Caveat {
 std::vector<Caveat> CaveatsOf(const BackupSnapshot& backup);
 // States how much is downloaded from S3, and how to avoid it. It is empty if nothing is.
 std::string DownloadNoticeOf(const BackupSnapshot& backup, const Now& now);
+// States why stopped WAL archiving would not be noticed within minutes, and the remedy. It is empty if it would.
+std::string ArchivingNoticeOf(const BackupSnapshot& backup);
 
 // The details of a fault and the advice on it, for the status page.
 struct Problem {

@@ -122,7 +122,7 @@ void AddSourceMetrics(const BackupSnapshot& backup, Samples& out) {
   for (auto& [repository, copies] : backup.repositories) AddCopies(name, repository, "all", copies, out);
   if (backup.wal_health) {
     out.AddState(kWalState, {name, ""}, kSourceStates, SourceState(backup.wal_health->status));
-    out.Add(kWalMaxAge, {name}, Seconds(backup.options.wal.value().max_age));
+    out.Add(kWalMaxAge, {name}, backup.wal_max_age);
   }
   if (backup.wal) kOfWalChain.Add(out, {name}, *backup.wal);
   // These two hold no backups. They appear as places only while they fail, so that BackupPlaceUnreadable covers them.

@@ -139,6 +139,9 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const
   if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
   problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
   AddHowToAccept(backup, problem);
+  if (run.file.state == FileState::kWrongFormat && run.file.kind != FindingKind::kErrorOutput)
+    problem.rows.emplace_back("If that file is not a backup",
+                              "Let files.names match only the backups, such as with the ending '*.dump'.");
   if (run.outcome == LastRun::kMissingDatabase)
     problem.rows.emplace_back("If it is gone for good", "Add " + AsConfiguredPattern(run.file.file.name) +
                                                             " to files.retired, and reload the exporter.");
@@ -204,10 +207,13 @@ Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const No
 }
 
 Problem OldWalProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
-  return {"WAL archiving of " + backup.options.name + " has stopped",
-          "The newest segment was archived " + AgoAt(backup.wal.value().newest, now) + ".",
-          {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."},
-           {"If it is only idle", "Set wal.server, and an archive_timeout below wal.max_age."}}};
+  const WalChain& chain = backup.wal.value();
+  Problem problem{"WAL archiving of " + backup.options.name + " has stopped",
+                  "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
+                  {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."}}};
+  if (chain.unarchived.value_or(0) == 0)
+    problem.rows.emplace_back("If it is only idle", "Set wal.server, and an archive_timeout below wal.max_age.");
+  return problem;
 }
 
 Problem SourceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now& now) {

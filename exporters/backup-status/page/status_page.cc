@@ -27,6 +27,7 @@ struct Summary {
     const bool has_unverified_file = snapshot.last_run && snapshot.last_run->outcome == LastRun::kUnverified;
     return snapshot.recovery.has_valid_backup.IsUnknown() || has_unverified_file;
   }
+  bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
     const auto& places = snapshot.options.places;
     return std::any_of(places.begin(), places.end(),
@@ -119,6 +120,10 @@ SurvivalCard NextCardOf(const std::vector<Summary>& backups, const std::vector<D
   for (auto& backup : backups)
     if (!backup.point()) (backup.IsUnverified() ? unknown : lost).push_back(backup.name());
   SurvivalCard card = CardTitled(Survival::kYes, "All data could be restored");
+  std::vector<std::string> lacking;
+  for (auto& backup : backups)
+    if (backup.MayLackData()) lacking.push_back(backup.name());
+  if (!lacking.empty()) card = CardTitled(Survival::kUnknown, "A restore of these may lack data: " + Joined(lacking));
   // A drill tests more than the exporter can, and its report does not say which backup it has used.
   const auto failed = std::ranges::find_if(drills, HasFailed);
   if (failed != drills.end())
@@ -203,8 +208,8 @@ Report BackupsPage::Describe(const Now& now) {
     const bool is_in_danger = !faults.empty() && faults.at(0).cause->level == FaultLevel::kDanger;
     backups.push_back({snapshot, StatusCardOf(snapshot, now), is_in_danger});
     report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, *faults.at(0).cause, now);
-    if (const std::string notice = DownloadNoticeOf(snapshot, now); !notice.empty())
-      report.unmet_objectives.push_back(notice);
+    for (const std::string& notice : {ArchivingNoticeOf(snapshot), DownloadNoticeOf(snapshot, now)})
+      if (!notice.empty()) report.unmet_objectives.push_back(notice);
     const auto& failures = report.strips.emplace_back(LastDayOf(history, now)).outages;
     for (Story& event : EventsOf(history)) {
       const bool is_failure =

@@ -38,7 +38,7 @@ std::optional<BackupFault> OldWalFault(const BackupSnapshot& backup, const Now& 
   const WalChain& chain = *backup.wal;
   const double age = now.unix_seconds - chain.newest;
   const bool segments_wait = age > kWalWaitSeconds && chain.unarchived > kWalWaitingSegments;
-  if (age <= Seconds(backup.options.wal.value().max_age) && !segments_wait) return std::nullopt;
+  if (age <= backup.wal_max_age && !segments_wait) return std::nullopt;
   return BackupFault{&cause::kWalOld};
 }
 

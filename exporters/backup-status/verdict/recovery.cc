@@ -146,6 +146,14 @@ std::optional<double> RetainedByPgbackrest(std::optional<double> oldest_start, c
   return now - start + (options.schedule.given() ? DueAfter(options.schedule, start) - start : 0);
 }
 
+// The default of wal.max_age is long only because the server may be idle. A completed segment that stays away disproves
+// that.
+double MaxAgeOfWal(const WalOptions& options, const Sources& sources) {
+  const auto& since = sources.wal_awaited_since;
+  const bool is_overdue = since && sources.wal.read_at() > *since + Seconds(options.grace);
+  return Seconds(is_overdue && !options.has_max_age ? options.grace : options.max_age);
+}
+
 }  // namespace
 
 bool IsInfoFileSuperseded(const BackupOptions& options, const Sources& sources) {
@@ -199,9 +207,12 @@ void EvaluateRecovery(const std::vector<Item>& items, const NewestRun& run, cons
   snapshot.offsite_recovery_point = run.RecoveryPoint(offsite);
   snapshot.scenarios = ScenariosOf(items, run, snapshot);
 
-  if (const auto archive = sources.wal.Current(now); archive && options.wal)
+  if (options.wal) snapshot.wal_max_age = MaxAgeOfWal(*options.wal, sources);
+  if (const auto archive = sources.wal.Current(now); archive && options.wal) {
+    snapshot.archive_timeout = archive->archive_timeout;
     snapshot.wal = FollowWal(*archive, BaseBackupsOf(items, snapshot, sources, *archive), Seconds(options.wal->grace),
                              *sources.wal.read_at());
+  }
   // An old listing does not show that archiving has stopped. A gap in it stands.
   if (snapshot.wal && snapshot.wal->missing == 0 &&
       sources.wal.HasPassedUnseen(snapshot.wal->newest + Seconds(options.wal->max_age), now))

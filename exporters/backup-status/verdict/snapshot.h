@@ -135,6 +135,8 @@ struct BackupSnapshot {
   std::optional<SourceHealth> wal_health;
   std::optional<SourceHealth> wal_server_health;
   std::optional<WalChain> wal;
+  double wal_max_age = 0;                 // In seconds: wal.max_age, or wal.grace while a completed segment is overdue.
+  std::optional<double> archive_timeout;  // As in WalArchive.
 };
 
 // The past of one backup, for the list of events and the availability history.

@@ -35,7 +35,10 @@ void Sources::Configure(const BackupOptions& before, const BackupOptions& after)
   if (after.pgbackrest != before.pgbackrest) pgbackrest = {};
   if (!after.pgbackrest) pgbackrest_success_at.reset();
   if (after.pgbackrest) pgbackrest.SetInterval(after.pgbackrest->interval);
-  if (after.wal != before.wal) wal = {};
+  if (after.wal != before.wal) {
+    wal = {};
+    wal_awaited_since.reset();
+  }
   if (after.wal) wal.SetInterval(after.wal->interval);
   report.SetInterval(kReportInterval);
 }
@@ -73,6 +76,13 @@ void Sources::Observe(const PgbackrestLook& look, const Now& end) {
 }
 
 void Sources::Observe(const WalLook& look, const Now& end) {
+  if (look.archive) {
+    const auto chain = FollowWal(*look.archive, {}, 0, end.unix_seconds);
+    // A server that does not respond changes nothing, because WAL that is not archived may have filled its disk.
+    const bool has_progressed = !wal.Last() || wal.Last()->newest != look.archive->newest;
+    if (!chain || has_progressed || chain->unarchived == 0U) wal_awaited_since.reset();
+    if (chain && chain->unarchived > 0U && !wal_awaited_since) wal_awaited_since = end.unix_seconds;
+  }
   wal.Observe(look.status, absl::IsNotFound(look.status) ? std::make_shared<const WalArchive>() : look.archive, end);
   wal_server = look.server_status;
 }

@@ -67,6 +67,8 @@ struct Sources {
   std::optional<double> pgbackrest_success_at;  // The end of its newest valid backup, even if that is gone.
   Polled<WalArchive> wal;
   absl::Status wal_server;
+  // The first poll at which the server had completed a segment that the archive lacked, if none has arrived since.
+  std::optional<double> wal_awaited_since;
   Polled<RunReport> report;                  // The latest run, which may be in progress.
   std::optional<RunReport> finished_report;  // The latest run that has ended.
   std::optional<RunReport> saved_failure;  // From before a restart. It counts if the next run has replaced its report.

@@ -81,6 +81,7 @@ class Watched {
   void Wal(double hour, const std::vector<std::uint64_t>& numbers, std::optional<std::uint64_t> written = {}) {
     auto archive = std::make_shared<WalArchive>();
     for (auto n : numbers) archive->segments[1][n] = kMidnight + 3600.0 * static_cast<double>(n);
+    if (!numbers.empty()) archive->newest = archive->segments[1].rbegin()->second;
     archive->written = written;
     Post(hour, WalLook{absl::OkStatus(), archive});
   }

@@ -53,6 +53,18 @@ TEST(BackupSnapshot, DeletedFilesCannotBeRestored) {
   EXPECT_TRUE(w.Show(13.2).Is("backup_recovery_point_timestamp_seconds", {{"from", "other_site"}}, FileOf(6).start));
 }
 
+TEST(BackupSnapshot, NotAllDataIsPromisedBesideAFailedOrOverdueRun) {
+  Watched w("backups: [{name: orders, schedule: {every: 6h}, places: [{name: disk, directory: /b}]}]");
+  ListAndRead(w, 0.5, {FileOf(0)});
+  EXPECT_EQ(PageOf(w, 0.5).next.title, "All data could be restored");
+  w.List(9, "disk", {FileOf(0)});
+  EXPECT_EQ(PageOf(w, 9).next.title, "A restore of these may lack data: orders");
+  w.List(12.5, "disk", {FileOf(0), FileOf(12)});
+  w.Read(12.5, FileOf(12), FileState::kTruncated);
+  EXPECT_EQ(PageOf(w, 12.5).now.title, "The backup of orders failed");
+  EXPECT_EQ(PageOf(w, 12.5).next.title, "A restore of these may lack data: orders");
+}
+
 // The folder disappears when its disk is not mounted. A place that merely fails to respond may still hold backups.
 TEST(BackupSnapshot, AMissingFolderHoldsNothing) {
   for (bool gone : {true, false}) {

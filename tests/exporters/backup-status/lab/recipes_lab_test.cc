@@ -1,5 +1,5 @@
 // Runs the recipes exactly as the manual has them, twice, and checks that an exporter with the rights of the service
-// finds each backup restorable.
+// finds each backup restorable, that `sentinelctl status` agrees, and that stopped archiving would be noticed.
 #include <gtest/gtest.h>
 #include <pwd.h>
 #include <sys/stat.h>
@@ -11,6 +11,7 @@
 #include "common/gzip.h"
 #include "common/text/strings.h"
 #include "tests/exporters/backup-status/lab/labs.h"
+#include "tests/exporters/backup-status/recipes.h"
 #include "tests/support/files.h"
 #include "tests/support/program.h"
 #include "tests/support/sanitizer.h"
@@ -23,36 +24,30 @@ namespace fs = std::filesystem;
 
 const Servers& server = backup_lab;
 
-struct Recipe {
-  std::string command, yaml;  // the line of the crontab without its time and user; "" if the tool has its own
-};
-
-std::string Replaced(std::string text, const std::string& from, const std::string& to) {
-  for (std::size_t at = 0; (at = text.find(from, at)) != text.npos; at += to.size()) text.replace(at, from.size(), to);
-  return text;
-}
-
-// By title. Folders in /var are those of the lab.
-std::map<std::string, Recipe> Recipes() {
-  std::string text = SourceText("exporters/backup-status/README.md");
-  text = text.substr(text.find("\n### Backup tools"));
-  std::istringstream lines(text.substr(0, text.find("\n#", 5)));
-  std::map<std::string, Recipe> recipes;
-  std::string title;
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("**")) title = line.substr(2, line.find("**", 2) - 2);
-    if (!line.starts_with("    ")) continue;
-    line = Replaced(line, "/var/", server.directory() + "/var/");
-    const std::size_t user = line.find("  postgres  ");
-    if (user == line.npos)
-      recipes[title].yaml += line + "\n";
-    else
-      recipes[title].command = Replaced(line.substr(user + 12), "\\%", "%");
-  }
-  return recipes;
-}
-
 std::string Shell(const std::string& command) { return server.Run("backup", "run", {command}).output; }
+
+// The manual's statements for the server, without the prompt for the password.
+std::string ServerPreparation() {
+  const std::string manual = SourceText("exporters/backup-status/README.md");
+  const std::size_t setting = manual.find("psql -c \"ALTER SYSTEM");
+  return "psql -c 'drop role if exists wal_check' -c \"create role wal_check login password 'lab'\" && " +
+         manual.substr(setting, manual.find('\n', setting) - setting);
+}
+const std::string kUndoPreparation =
+    "psql -c 'alter system reset archive_timeout' -c 'drop role wal_check' -c 'select pg_reload_conf()'";
+
+// Lets the service reach the socket in the server's folder.
+void OpenSocketFolder(const std::string& folder) {
+  fs::permissions(folder, fs::perms::others_exec, fs::perm_options::add);
+}
+
+void ExpectHealthyStatus(const Program& exporter) {
+  const Finished status =
+      RunCommand({SENTINELCTL, "status", "--exporter", "127.0.0.1:" + std::to_string(exporter.port())},
+                 Deadline::In(60s * kSlower));
+  EXPECT_EQ(status.code, 0) << status.output;
+  EXPECT_TRUE(status.output.starts_with("ok ")) << status.output;
+}
 
 class BackupRecipesLab : public testing::Test {
  protected:
@@ -69,8 +64,18 @@ class BackupRecipesLab : public testing::Test {
                                "backups/postgres/last", "backups/postgres/daily", "backups/wal-g/basebackups_005",
                                "backups/wal-g/wal_005", "lib/postgresql/wal-archive", "reports"})
       Shell("mkdir -p " + var_ + "/" + folder);
+    Shell(ServerPreparation());
+    OpenSocketFolder(host_);
+    WriteText(passfile_, "*:*:*:wal_check:lab\n");
+    chmod(passfile_.c_str(), 0600);
+    if (geteuid() == 0) {
+      EXPECT_EQ(chown(passfile_.c_str(), 65534, 65534), 0);
+    }
   }
-  ~BackupRecipesLab() override { fs::remove_all(var_); }
+  ~BackupRecipesLab() override {
+    Shell(kUndoPreparation);
+    fs::remove_all(var_);
+  }
 
   // The package's service owns nothing, and has the group `backup`. Only root can start a program as another user.
   std::unique_ptr<Program> StartService(const std::string& config) {
@@ -92,6 +97,9 @@ class BackupRecipesLab : public testing::Test {
       config += "  - name: b" + std::to_string(i) + "\n" + recipes_.at(titles[i]).yaml;
     for (const std::string start : {"places: [{", "wal: {", "pgbackrest: {"})
       config = Replaced(config, start, start + "interval: 1s, ");
+    for (const std::string host : {"host=localhost", "host=orders-rw"})
+      config = Replaced(config, host, "host=" + host_);
+    config = Replaced(config, "/etc/sentinel/pgpass", passfile_);
     return Replaced(config, "files: {", "files: {settle: 0s, ");
   }
 
@@ -120,11 +128,17 @@ class BackupRecipesLab : public testing::Test {
         if (HasFailure()) return exporter;
       }
     }
+    ExpectHealthyStatus(*exporter);
+    const Finished check = RunCommand({EXPORTER, "--config.file=" + var_ + "/exporter.yml", "--check-config=connect"},
+                                      Deadline::In(60s * kSlower), environment_);
+    EXPECT_EQ(check.output.find("cannot notice"), std::string::npos) << check.output;
     return exporter;
   }
 
   const std::string var_ = server.directory() + "/var";
-  std::map<std::string, Recipe> recipes_ = Recipes();
+  std::map<std::string, Recipe> recipes_ = Recipes(var_);
+  const std::string passfile_ = var_ + "/pgpass";
+  std::string host_ = std::string(Trim(Shell("echo $PGHOST")));
   std::string groups_ = "backup";
   Environment environment_;
 };
@@ -144,6 +158,22 @@ TEST_F(BackupRecipesLab, PostgresqlRecipesWork) {
     server.Run("backup", "wal", {"1"});
     Shell("cp -n " + server["WAL"] + "/* " + var_ + "/lib/postgresql/wal-archive");
   });
+}
+
+// The tool works only on a cluster in /etc/postgresql, so these are the commands that it runs.
+TEST_F(BackupRecipesLab, PgBackupclusterRecipesWork) {
+  const std::string folder = var_ + "/backups/postgresql/15-main";
+  const std::string begin = "umask 027 && mkdir -p " + folder + "/wal && cd " + folder + " && ";
+  const std::string run =
+      R"sh(at=$(date -u +%FT%H%M%SZ) && mkdir -m 750 $at.dump && pg_dumpall -g -f $at.dump/globals.sql &&
+    for db in orders postgres; do pg_dump -Fc -f $at.dump/$db.dump $db; done && pg_basebackup -N -Ft -z -D $at.backup &&
+    for to in $at.*; do tar -czf $to/config.tar.gz -T /dev/null && echo '{"status":"ok"}' >$to/status; done &&
+    pg_receivewal -D wal --slot lab --compress=1 --no-loop \
+      --endpos $(psql -XAtc 'select pg_current_wal_lsn() - 1') && chmod -R g+rX .)sh";
+  Shell("psql -c \"select pg_create_physical_replication_slot('lab', true)\"");
+  ExpectTwoGoodRuns({"pg_backupcluster", "pg_backupcluster with pg_receivewal"},
+                    [&](bool) { Shell(begin + kCheckpoint + run); });
+  Shell("psql -c \"select pg_drop_replication_slot('lab')\"");
 }
 
 // These are in no package that this test could install. Their names are those that they wrote when they were tried, or
@@ -209,13 +239,19 @@ TEST_F(BackupRecipesLab, BarmanRecipeWorks) {
 TEST_F(BackupRecipesLab, PgbackrestRecipeWorks) {
   fs::create_directories(var_ + "/lib/pgbackrest/archive");
   fs::create_directory_symlink(archive_lab["WAL_ARCHIVE"], var_ + "/lib/pgbackrest/archive/orders");
-  fs::permissions(archive_lab.directory() + "/lab/pg", fs::perms::others_exec, fs::perm_options::add);
+  host_ = archive_lab.directory() + "/lab/pg";
+  OpenSocketFolder(host_);
+  for (const char* statement : {"drop role if exists wal_check", "create role wal_check login password 'lab'",
+                                "alter system set archive_timeout = '5min'", "select pg_reload_conf()"})
+    archive_lab.Run("pgbackrest", "sql", {statement});
   groups_ += ",postgres";
   environment_ = {{"PGBACKREST_CONFIG", archive_lab["PGBACKREST_CONFIG"]}};
   ExpectTwoGoodRuns({"pgBackRest"}, [&](bool is_first) {
     if (!is_first) archive_lab.Run("pgbackrest", "backup");
     archive_lab.Run("pgbackrest", "archive", {"2"});
   });
+  for (const char* statement : {"alter system reset archive_timeout", "select pg_reload_conf()"})
+    archive_lab.Run("pgbackrest", "sql", {statement});
 }
 
 TEST_F(BackupRecipesLab, CloudNativePgRecipeWorks) {
@@ -262,15 +298,16 @@ TEST_F(BackupRecipesLab, ResticAndBorgRecipesWork) {
                            "/restic RESTIC_PASSWORD=x BORG_REPO=" + var_ + "/borg BORG_PASSPHRASE=x; ";
   Shell(with + "restic init -q && borg init -e repokey");
   const auto exporter = StartService("backups: [{name: restic}, {name: borg}]\n");
-  for (std::string tool : {"restic", "borg"}) {
-    const std::string command = Replaced(Replaced(recipes_.at(tool).command, "/usr/bin", SOURCE_DIR "/packaging"),
-                                         " orders -- ", " " + tool + " -- ");
-    for (bool works : {true, false}) {
+  for (bool works : {true, false}) {
+    for (std::string tool : {"restic", "borg"}) {
+      const std::string command = Replaced(Replaced(recipes_.at(tool).command, "/usr/bin", SOURCE_DIR "/packaging"),
+                                           " orders -- ", " " + tool + " -- ");
       Shell(with + (works ? command : Replaced(command, "pg_dump orders", "pg_dump absent") + " || true"));
       exporter->Await(60 * kSlower, tool + (works ? " works" : " fails"), [&](const Page& p) {
         return p.Is("backup_last_run_success", {{"backup", tool}}, works);
       });
     }
+    if (works) ExpectHealthyStatus(*exporter);
   }
 }
 

@@ -178,6 +178,19 @@ TEST(BackupWalLab, AnIdleServerIsRecognisedByItsArchiveTimeout) {
   exporter.Await(60 * kSlower, "writes may wait", [](const Page& p) { return HasCause(p, "wal_old"); });
 }
 
+TEST(BackupWalLab, TheConnectionCheckSaysWhyAStopWouldGoUnnoticed) {
+  const std::string home = lab.directory() + "/lab/pg", file = lab.directory() + "/check.yml";
+  const std::string server = "server: user=postgres passfile=" + home + "/pass host=" + home;
+  for (const auto& [keys, reason] : {std::pair<std::string, std::string>("", "it looks like an idle server"),
+                                     {server + "/absent", "wal.server cannot be queried"},
+                                     {server, "archive_timeout is 0"}}) {
+    WriteText(file, ConfigWith(Command(), keys));
+    const Finished check = RunCommand({EXPORTER, "--config.file=" + file, "--check-config=connect"},
+                                      Deadline::In(std::chrono::minutes(1)));
+    EXPECT_NE(check.output.find("has stopped: " + reason), std::string::npos) << check.output;
+  }
+}
+
 TEST(BackupWalLab, AnExpireOfAllListedBackupsIsNoLoss) {
   const std::string info = lab.directory() + "/info.json";
   WriteText(info, RunCommand({"pgbackrest", "--config=" + lab["PGBACKREST_CONFIG"], "--output=json", "info"},
