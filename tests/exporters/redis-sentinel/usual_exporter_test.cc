@@ -9,7 +9,9 @@
 #include "common/app/drop_in.h"
 #include "common/endpoint/machines.h"
 #include "exporters/redis-sentinel/config.h"
+#include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/groups.h"
+#include "tests/exporters/redis-sentinel/fake_redis.h"
 #include "tests/exporters/redis-sentinel/single_server.h"
 #include "tests/support/files.h"
 #include "tests/support/scoped_variables.h"
@@ -193,6 +195,40 @@ TEST(RedisDropIn, WatchesANodeAtThePortOfSentinelsAsOne) {
   for (double t = 2; t < 6; ++t) replay.Step(NodeEvidence(t, t + 0.01, server, MasterInfo()));
   EXPECT_THAT(replay.deployment.sentinels(), IsEmpty());
   EXPECT_EQ(replay.Status().now.grade, Grade::kGood);
+}
+
+// Polls a scripted server once, as a drop-in polls a node.
+std::shared_ptr<DeploymentBoard> PolledAt(const Peer& server) {
+  const std::string name = "127.0.0.1:" + std::to_string(server.port());
+  auto board = std::make_shared<DeploymentBoard>(DropInAt(name).deployment, kDeploymentRenderer);
+  RedisConnectionOptions connection;
+  connection.stream = {"127.0.0.1", server.port(), {}};
+  NodeEye eye(board, name, connection, 1s, 30s, /*read_settings=*/false, /*has_sentinels=*/false,
+              /*counts_flushes=*/false, /*is_drop_in=*/true);
+  EXPECT_EQ(eye.Look(Deadline::In(30s)).status, absl::OkStatus());
+  return board;
+}
+
+TEST(RedisDropIn, RecognisesASentinelByItsResponse) {
+  const Peer sentinel([](const Socket& client) {
+    if (HeardCommand(client, {"INFO"})) Say(client, Bulk("# Server\r\nredis_version:7.0.15\r\nsentinel_tilt:0\r\n"));
+    AwaitClose(client);
+  });
+  EXPECT_EQ(PolledAt(sentinel)->With([](const Deployment& d) { return d.sentinels().size(); }), 1u);
+}
+
+TEST(RedisDropIn, QueriesAClusterNodeForTheStateOfItsCluster) {
+  const Peer node([](const Socket& client) {
+    if (HeardCommand(client, {"INFO"}))
+      Say(client, Bulk("# Server\r\nredis_version:7.0.15\r\nrole:master\r\ncluster_enabled:1\r\n"));
+    if (HeardCommand(client, {"CLUSTER", "INFO"}) && HeardCommand(client, {"INFO", "cluster"}))
+      Say(client, Bulk("cluster_state:fail\r\n") + Bulk(""));
+    AwaitClose(client);
+  });
+  const auto state = [](const Deployment& d) {
+    return d.sets().at("sessions").members().nodes.all().begin()->second.last.value().info.value().cluster_ok;
+  };
+  EXPECT_EQ(PolledAt(node)->With(state), false);
 }
 
 TEST(RedisDropIn, JudgesAnIdleClusterNodeByTheStateOfItsCluster) {
