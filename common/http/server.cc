@@ -50,6 +50,9 @@ constexpr int kBacklog = 4096;
 constexpr std::size_t kMinGzipBytes = 1024;
 // A longer page is rendered while it is sent, which occupies a thread. Only half of the threads may do that.
 constexpr std::size_t kMaxBufferedBytes = 1 << 20;
+// Beyond this, the responses of clients that have stopped reading are dropped.
+constexpr std::size_t kMaxUnsentBytes = 16 << 20;
+constexpr Duration kStalledAfter = 250ms;
 std::counting_semaphore<> streaming_slots(kMaxHandlerThreads / 2);
 
 // Clients must leave enough descriptors for the polls.
@@ -94,6 +97,8 @@ struct Loop {
   asio::io_context events{1};
 };
 
+void DropStalledResponses(Loop& loop);
+
 // A connection lives as long as an operation or a handler refers to it. All methods but the two that say otherwise run
 // in the thread of the event loop.
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -117,8 +122,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     ErrorCode ignored;
     socket_.close(ignored);
     waiting_since_ = Instant::max();
+    unsent_bytes_ = 0;
   }
 
+  // The size of the response that it holds for its client.
+  std::size_t unsent_bytes() const { return unsent_bytes_; }
   // Instant::max() unless the connection is waiting for its client.
   Instant waiting_since() const { return waiting_since_; }
 
@@ -236,8 +244,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void Finish(bool stays) {
     keeps_loop_running_.reset();
+    unsent_bytes_ = output_.size();
+    DropStalledResponses(loop_);
     Send(output_, [self = shared_from_this(), stays](bool sent) {
       std::string().swap(self->output_);
+      self->unsent_bytes_ = 0;
       self->loop_.requests_in_flight.Change([](int& requests) { --requests; });
       if (!sent) return;
       if (!stays) return self->SayGoodbye();
@@ -277,7 +288,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::array<char, 2048> buffer_;
   RequestReader reader_;
   std::string output_;
+  std::size_t unsent_bytes_ = 0;
 };
+
+void DropStalledResponses(Loop& loop) {
+  std::size_t unsent_bytes = 0;
+  for (const Connection* connection : loop.connections) unsent_bytes += connection->unsent_bytes();
+  if (unsent_bytes <= kMaxUnsentBytes) return;
+  const Instant long_ago = Clock::now() - kStalledAfter;
+  for (Connection* connection : loop.connections)
+    if (connection->unsent_bytes() > 0 && connection->waiting_since() < long_ago) connection->Close();
+}
 
 void CloseOnExec(int descriptor) { fcntl(descriptor, F_SETFD, FD_CLOEXEC); }
 

@@ -335,6 +335,17 @@ TEST_F(HttpServerTest, ReadersThatStopLeaveThreadsForAScrape) {
   EXPECT_TRUE(server_->Drain(Deadline::In(30s)));
 }
 
+TEST_F(HttpServerTest, ResponsesThatNobodyReadsDoNotPileUp) {
+  Socket stopped = Connect();
+  Send(stopped, "GET /huge HTTP/1.1\r\n\r\n", Deadline::In(5s));
+  ASSERT_EQ(ReadReply(stopped, true).code, 200);
+  for (const Deadline stalled = Deadline::In(1s); !stalled.Over();) ASSERT_TRUE(Healthy());
+  ASSERT_TRUE(Healthy());
+  std::string rest;
+  Receive(stopped, rest, Deadline::In(30s), [](auto&) { return false; });
+  EXPECT_LT(rest.size(), 32u << 20);
+}
+
 TEST_F(HttpServerTest, SendsALongPageInPieces) {
   Socket s = Connect();
   EXPECT_EQ(Ask(s, "HEAD", "/pieces?20").headers["Content-Length"], std::to_string(20 * kPage.size()));
