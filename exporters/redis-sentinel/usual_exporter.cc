@@ -58,6 +58,9 @@ absl::StatusOr<std::string> PasswordFromFile(const RedisUrl& server, const std::
   if (!text.ok()) return ErrorIn("the file in REDIS_PASSWORD_FILE", text.status());
   const auto json = Json::Parse(*text);
   const bool is_map = json.ok() && json->view().IsObject();
+  // Such a text may have the passwords of other servers, so it must not be sent as one.
+  if (!is_map && Trim(*text).starts_with('{') && text->find("://") != text->npos)
+    return absl::InvalidArgumentError("the file in REDIS_PASSWORD_FILE is not valid JSON");
   if (!is_map && !Trim(*text).empty()) return Given("password_file", "REDIS_PASSWORD_FILE");
   const std::string password = is_map ? PasswordInMap(json->view(), server, user) : "";
   if (!password.empty()) return "password: " + Quoted(password);

@@ -109,6 +109,7 @@ TEST(RedisDropIn, ReadsAPlainPasswordFileOrAMap) {
     return Read(Values{{"REDIS_ADDR", "cache:6379"}, {"REDIS_USER", user}, {"REDIS_PASSWORD_FILE", file}});
   };
   EXPECT_EQ(read("{plain\n").Login(), "/{plain");
+  EXPECT_THAT(read(R"({"redis://other": "a",})").error, HasSubstr("not valid JSON"));
   EXPECT_EQ(read("12345").Login(), "/12345");
   const std::string map = R"({"redis://app@cache:6379": "a", "redis://cache": "b", "redis://cache:6380": "c"})";
   EXPECT_EQ(read(map).Login(), "/b");
