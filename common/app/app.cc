@@ -149,6 +149,9 @@ absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, c
   PrepareProcess();
   for (auto& warning : drop_in.warnings) Log(Level::kWarn, warning);
   const bool is_drop_in = !drop_in.yaml.empty();
+  if (exporter.replaces && Value(flags, "config.file").empty() && !HasOwnVariables(exporter) && !is_drop_in)
+    Log(Level::kInfo, "to replace " + std::string(exporter.replaces->name) + ", name the server in " +
+                          std::string(ServerVariable(*exporter.replaces)) + ", even if it is on this host");
   Running::Options options{Value(flags, "config.file"), Value(flags, "state.dir"),
                            Value(flags, "web.telemetry-path"),
                            !Value(flags, "web.enable-lifecycle").empty(), drop_in};
@@ -191,7 +194,15 @@ int Main(const Exporter& exporter, int argc, char** argv) {
   if (!arguments->usual_flags.empty() && !IsDropIn(exporter, Value(flags, "config.file"), true))
     return Complain(exporter.name, arguments->usual_flags.front() + " is a flag of " + std::string(exporter.replaces->name) +
                                        ", and cannot be combined with --config.file or this exporter's own variables", 2);
-  const auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments);
+  auto drop_in = ReadUsualSettings(exporter, Value(flags, "config.file"), *arguments);
+  // The variable may be meant for another program, so a command that started without it must still start. The usual
+  // port then stays closed, which its scrape job reports.
+  if (!drop_in.ok() && !on("check-config") && arguments->usual_flags.empty() &&
+      !HasPort(Value(flags, "web.listen-address"), exporter.replaces->port)) {
+    Log(Level::kError, "cannot replace " + std::string(exporter.replaces->name) + ": its port stays closed",
+        {{"error", Redacted(std::string(drop_in.status().message()))}});
+    drop_in = UsualConfiguration();
+  }
   if (!drop_in.ok()) return Complain(exporter.name, std::string(drop_in.status().message()), 1);
   if (on("check-config")) {
     PrepareProcess();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <set>
 
 #include "common/app/configuration.h"
@@ -79,9 +80,8 @@ std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, con
     return names_server && IsSet(name) ? name + " is ignored beside the exporter's own variables" + consequence : "";
   if (names_server) return name + " is empty" + consequence;
   // A name such as PORT or DEBUG may be meant for another program.
-  const bool is_distinctive = name.find('_') != name.npos && IsSet(name) && !IsOwnVariable(exporter, name);
-  const UsualSetting* server = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kServer; });
-  return is_distinctive ? name + " is ignored without " + std::string(server->variable) + consequence : "";
+  const bool is_distinctive = name.find('_') != name.npos && IsSet(name);
+  return is_distinctive ? name + " is ignored without " + std::string(ServerVariable(usual)) + consequence : "";
 }
 
 std::vector<HostPort> ValidAddresses(const std::string& list) {
@@ -103,13 +103,21 @@ bool SharesAPort(const std::string& a, const std::string& b) {
                              [&](const HostPort& at) { return at.port != 0 && HasPort(b, at.port); });
 }
 
+// The usual exporters listen on IPv4 and IPv6 for either wildcard address.
+std::string WithBothFamilies(const std::string& addresses) {
+  const auto address = ParseHostPort(addresses);
+  const bool is_wildcard = address.ok() && (address->host == "0.0.0.0" || address->host == "::");
+  return is_wildcard ? ":" + std::to_string(address->port) : addresses;
+}
+
 // Where the usual exporter would listen by its variables, but by default only on the hosts of `own`.
 std::string UsualAddresses(const UsualExporter& usual, const std::string& own) {
-  if (std::string address = UsualValue(usual, UsualSetting::kListenAddress); !address.empty()) return address;
-  const std::string host = UsualValue(usual, UsualSetting::kListenHost);
+  const std::string address = UsualValue(usual, UsualSetting::kListenAddress);
+  if (!address.empty()) return WithBothFamilies(address);
+  const std::string host(Trim(UsualValue(usual, UsualSetting::kListenHost), "[]"));
   std::string port = UsualValue(usual, UsualSetting::kListenPort);
   if (port.empty()) port = std::to_string(usual.port);
-  return host.empty() ? WithPort(own, port) : Bracketed(host) + ":" + port;
+  return host.empty() ? WithPort(own, port) : WithBothFamilies(Bracketed(host) + ":" + port);
 }
 
 }  // namespace
@@ -128,7 +136,9 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
     if (has_next && (!flag.value || (is_ignored && arguments[i] == flag.name))) flag.value = arguments[++i];
     split.usual_flags.push_back(flag.name);
     if (is_ignored) {
-      split.flag_warnings.push_back(IgnoredText(*exporter.replaces, flag.name, *flag.setting));
+      // What is switched off needs no equivalent.
+      const UsualSetting setting = flag.value == "false" ? UsualSetting{UsualSetting::kIgnored} : *flag.setting;
+      split.flag_warnings.push_back(IgnoredText(*exporter.replaces, flag.name, setting));
       continue;
     }
     const std::string variable(flag.setting->variable);
@@ -157,9 +167,10 @@ void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, S
   const auto is_usual = [&](const std::string& key) {
     return std::ranges::count(exporter.replaces->config_keys, key) > 0;
   };
-  // A file that cannot be read has no keys either, and may be ours.
-  const bool is_usual_file =
-      keys.empty() ? file == "/dev/null" || config.Finish().ok() : std::ranges::all_of(keys, is_usual);
+  // A file that cannot be read has no keys either, and may be ours. The usual exporter starts without its own.
+  const bool is_empty = file == "/dev/null" || (keys.empty() && config.Finish().ok());
+  const bool has_usual_name = std::filesystem::path(file).stem() == exporter.replaces->name;
+  const bool is_usual_file = keys.empty() ? is_empty || has_usual_name : std::ranges::all_of(keys, is_usual);
   if (!is_usual_file) return;
   arguments.flag_warnings.push_back(IgnoredText(*exporter.replaces, "--config.file", {UsualSetting::kIgnored}));
   file.clear();
@@ -186,6 +197,10 @@ std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::s
   return sentences;
 }
 
+std::string_view ServerVariable(const UsualExporter& usual) {
+  return FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kServer; })->variable;
+}
+
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use) {
   const auto is_given = [&](const UsualSetting& s) { return s.use == use && IsSet(std::string(s.variable)); };
   const UsualSetting* setting = FirstSetting(usual, is_given);
@@ -200,13 +215,15 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::op
   const UsualExporter& usual = exporter.replaces.value();
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
-  const std::string own = given.value_or(WithPort(by_variable, own_port));
+  const std::string own = given.value_or(WithPort(WithBothFamilies(by_variable), own_port));
   const std::string for_usual_series = UsualAddresses(usual, own);
   // The flag may have been meant for either exporter, so its address gets the series of both.
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });
   const bool flag_is_ambiguous = shares_the_flag && by_variable.empty() && !HasPort(own, exporter.port);
   if (!flag_is_ambiguous && !SharesAPort(own, for_usual_series))
     return {{own, ServedSeries::kOwn, given.has_value()}, {for_usual_series, ServedSeries::kUsual, false}};
-  if (HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, ServedSeries::kBoth}};
-  return {{own, ServedSeries::kBoth}, {WithPort(own, own_port), ServedSeries::kOwn, false}};
+  // An address that was certainly given as ours replaces the default one, which another exporter may need.
+  if (!shares_the_flag || HasPort(own, exporter.port) || HasPort(own, 0)) return {{own, ServedSeries::kBoth}};
+  const std::string shared = WithBothFamilies(own);
+  return {{shared, ServedSeries::kBoth}, {WithPort(shared, own_port), ServedSeries::kOwn, false}};
 }

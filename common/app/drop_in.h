@@ -32,6 +32,9 @@ void IgnoreUsualConfigFile(const Exporter& exporter, std::vector<Flag>& flags, S
 std::vector<std::string> IgnoredVariables(const Exporter& exporter, const std::string& config_file,
                                           bool has_usual_flags = false);
 
+// Returns the name of the first variable that names the server.
+std::string_view ServerVariable(const UsualExporter& usual);
+
 // Returns the value of the usual exporter's variable for that use, or "".
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use);
 

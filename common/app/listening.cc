@@ -7,7 +7,13 @@
 namespace {
 
 std::vector<WebListener> ListenersOf(const Exporter& exporter, const Flag& flag, bool is_drop_in) {
-  if (is_drop_in) return DropInListeners(exporter, flag.given.empty() ? std::nullopt : std::optional(flag.value));
+  if (is_drop_in) {
+    const std::string by_variable = UsualValue(exporter.replaces.value(), UsualSetting::kListenAddress);
+    if (!flag.given.empty() && !by_variable.empty() && by_variable != flag.value)
+      Log(Level::kWarn,
+          "the usual series are at the address of their variable, and not at that of --web.listen-address");
+    return DropInListeners(exporter, flag.given.empty() ? std::nullopt : std::optional(flag.value));
+  }
   if (exporter.replaces && HasPort(flag.value, exporter.replaces->port))
     Log(Level::kWarn, "a scrape job for " + std::string(exporter.replaces->name) +
                           " gets none of its series from this port: " + "start with its variables, or use /discovery");

@@ -140,6 +140,7 @@ TEST_F(DropIn, OnlyTheUsualExportersConfigurationFileIsIgnored) {
     EXPECT_EQ(is_ignored(directory / "file.yml"), expected) << text;
   }
   EXPECT_TRUE(is_ignored("/dev/null"));
+  EXPECT_TRUE(is_ignored(directory / "x_exporter.yml"));
   EXPECT_FALSE(is_ignored(directory / "missing.yml"));
 }
 
@@ -167,10 +168,18 @@ TEST_F(DropIn, AFlagThatTheUsualExporterLacksKeepsItsPage) {
   UseHostAndPort();
   EXPECT_THAT(DropInListeners(exporter_, "127.0.0.1:7"),
               ElementsAre(WebListener{"127.0.0.1:7"}, Optional("127.0.0.1:9000", ServedSeries::kUsual)));
-  EXPECT_THAT(DropInListeners(exporter_, ":9000"),
-              ElementsAre(WebListener{":9000", ServedSeries::kBoth}, Optional(":10000", ServedSeries::kOwn)));
+  EXPECT_THAT(DropInListeners(exporter_, ":9000"), ElementsAre(WebListener{":9000", ServedSeries::kBoth}));
   Set({{"XPORT", "10000"}, {"XHOST", "0.0.0.0"}});
   EXPECT_THAT(DropInListeners(exporter_, std::nullopt), ElementsAre(WebListener{":10000", ServedSeries::kBoth}));
+}
+
+TEST_F(DropIn, AWildcardOfTheUsualExporterCoversBothFamilies) {
+  for (const char* wildcard : {"[::]:9000", "0.0.0.0:9000"})
+    EXPECT_EQ(DropInListeners(exporter_, wildcard).at(0).addresses, ":9000");
+  UseHostAndPort();
+  Set({{"XHOST", "[::]"}});
+  EXPECT_THAT(DropInListeners(exporter_, "0.0.0.0:7"),
+              ElementsAre(WebListener{"0.0.0.0:7"}, Optional(":9000", ServedSeries::kUsual)));
 }
 
 TEST(MergedPage, HasEachMetricOnce) {
