@@ -165,7 +165,8 @@ TEST_F(PostgresDropIn, ObeysWhatShapesTheUsualSeries) {
 TEST_F(PostgresDropIn, NamesWhatItDoesNotServe) {
   const auto warnings = WarningsOfFlags({"--extend.query-path", "/q.yaml", "--collector.stat_statements",
                                          "--collector.stat_statements.limit", "5", "--no-collector.process_idle"});
-  EXPECT_THAT(warnings, testing::AllOf(testing::SizeIs(4), testing::Each(HasSubstr("sql_exporter"))));
+  const auto has_equivalent = HasSubstr("sql_exporter");
+  EXPECT_THAT(warnings, ElementsAre(has_equivalent, has_equivalent, has_equivalent, testing::EndsWith("is ignored")));
 }
 
 TEST_F(PostgresDropIn, TheClusterCanBeNamed) {
