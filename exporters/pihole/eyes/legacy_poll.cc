@@ -1,7 +1,9 @@
 #include "exporters/pihole/eyes/legacy_poll.h"
 
 #include "common/json.h"
+#include "common/sha256.h"
 #include "common/system/errors.h"
+#include "common/text/strings.h"
 #include "exporters/pihole/eyes/api_answers.h"
 
 namespace {
@@ -11,6 +13,11 @@ constexpr std::string_view kQueryPath = "/admin/api.php?";
 // The token stands in a URL: anything else in it would be another question.
 bool IsHexadecimal(const std::string& token) {
   return token.find_first_not_of("0123456789abcdefABCDEF") == token.npos;
+}
+
+std::string HexSha256(const std::string& text) {
+  const Sha256Digest digest = Sha256(text);
+  return LowerHex(std::string(digest.begin(), digest.end()));
 }
 
 void Forget(ApiSnapshot& snapshot) {
@@ -35,6 +42,12 @@ LegacyPoll::LegacyPoll(ApiClient& client, const ApiOptions& options, Duration in
       interval_(interval) {}
 
 absl::StatusOr<std::string> LegacyPoll::Token() const {
+  // eko's exporter needs only the password, from which Pi-hole 5 derives its token.
+  if (options_.drop_in && options_.token.empty() && !options_.password.empty()) {
+    const auto password = options_.password.Read();
+    if (!password.ok()) return absl::UnauthenticatedError("password_file " + std::string(password.status().message()));
+    return HexSha256(HexSha256(*password));
+  }
   auto token = options_.token.Read();
   if (!token.ok())
     return absl::UnauthenticatedError("token_file " + std::string(token.status().message()));

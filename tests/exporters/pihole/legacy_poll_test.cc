@@ -57,6 +57,16 @@ TEST(LegacyPoll, NeedsTheToken) {
   EXPECT_FALSE(polls.Poll().snapshot->summary.value);
 }
 
+TEST(LegacyPoll, ADropInNeedsOnlyThePassword) {
+  FakePihole fake(R"({"v5": true, "password": "secret"})");
+  for (const auto& [password, state] : {std::pair("secret", "ok"), std::pair("wrong", "auth_failed")}) {
+    Polls polls = Version5(fake);
+    polls.pihole.api.drop_in = true;
+    polls.pihole.api.password.value = password;
+    EXPECT_EQ(polls.StateName(), state) << polls.status;
+  }
+}
+
 TEST(LegacyPoll, ReadsTheTokenAgainForEachPoll) {
   TemporaryDirectory directory;
   FakePihole fake(R"({"v5": true, "password": "secret"})");
