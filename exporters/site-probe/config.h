@@ -33,7 +33,6 @@ struct HttpCheck {
   std::vector<int> statuses;         // The accepted statuses. Empty for 200 to 299.
   bool as_provider = false;          // Also accepts 200 to 399, as DNS providers do.
   int max_redirects = 0;             // Followed on the same host and port, and never from https to http.
-  bool follows_same_page = true;     // Beyond that number, it follows a redirect to https or to a trailing slash.
   bool follows_related = false;      // Also follows to other ports, and to or from www, without its credentials.
   bool follows_other_hosts = false;  // Likewise to any host.
   bool handshake_only = false;       // Completes the TLS handshake and sends no request.

@@ -116,7 +116,6 @@ void ReadOwnCheckKeys(Fields& fields, const CheckDefaults& defaults, HttpCheck& 
   http.keeps_connection = fields.Bool("keep_connection", false);
   http.follows_other_hosts = fields.Bool("follow_other_hosts", false);
   http.follows_related = true;
-  http.follows_same_page = !fields.Has("redirects");
   // A login page in place of a preset's health path must not pass.
   const bool expects_status = !http.statuses.empty() || fields.Has("preset");
   const bool follows = http.follows_other_hosts || (defaults.follows_redirects && !expects_status);

@@ -75,8 +75,7 @@ class HttpAttempt {
       const bool stays = MayFollow(url, location);
       const std::optional<HttpCheck> other = stays ? std::nullopt : CheckAtOtherServer(check_, url, location);
       if (!stays && !other) return;
-      const bool same_page =
-          stays && check_.follows_same_page && hop < kSamePageRedirects && LeadsToSamePage(url, location);
+      const bool same_page = stays && hop < kSamePageRedirects && LeadsToSamePage(url, location);
       if (hop >= check_.max_redirects && !same_page) {
         if (check_.max_redirects > 0) result_.reason = Reason::kRedirectLoop;
         return;

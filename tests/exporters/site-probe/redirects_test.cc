@@ -52,8 +52,8 @@ TEST(OwnRedirects, AreNotFollowedIfTheCheckSaysWhatItExpects) {
   EXPECT_EQ(reason(login, "status: [302]"), "passed");
   EXPECT_EQ(reason(login, "status: [200], redirects: 1"), "passed");
   EXPECT_EQ(reason(login, "redirects: 0"), "redirect");
-  EXPECT_EQ(reason(slash, "redirects: 0"), "redirect");
-  EXPECT_EQ(reason(slash, "status: [200]"), "passed") << "it is still the same page";
+  for (const char* keys : {"redirects: 0", "status: [200]"})
+    EXPECT_EQ(reason(slash, keys), "passed") << keys << ": it is still the same page";
   EXPECT_EQ(CheckOf("http://a/", "preset: prometheus").max_redirects, 0);
 }
 
