@@ -1122,11 +1122,28 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Members that respond and are not known to be unhealthy. A WAL receiver whose state the exporter may not read counts
-      # as healthy. A standby that has neither streamed nor led for a day is fed from the archive (restore_command). It is
-      # always some files behind, and only PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
+      # as healthy. The candidates of an only member are standbys that are not configured. A standby that has neither
+      # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
+      # PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
       - record: postgres:healthy_members:count
         expr: >-
-          count by (namespace, env, environment, team, pg_cluster, target_site) (
+          (
+            (
+              1
+              + max by (namespace, env, environment, team, pg_cluster, target_site) (
+                (postgres_ha_patroni_failover_candidates and present_over_time(postgres_ha_patroni_failover_candidates[89s]))
+                > 0
+              )
+            )
+            and on (namespace, env, environment, team, pg_cluster) (
+              count by (namespace, env, environment, team, pg_cluster) (
+                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+                )
+              ) == 1
+            )
+          )
+          or count by (namespace, env, environment, team, pg_cluster, target_site) (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
                 postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
@@ -1850,11 +1867,16 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf
-            "postgres:without_verdict{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{
-            $unknown.Labels.service | reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read
-            port" }}{{ end }}{{ range printf
+            {{ $labels.scope }}: {{ if printf
+            "postgres_ha_leader_elsewhere{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1 unless on
+            (pg_cluster)
+            postgres_ha_member_state{state!~'refused|timeout|unreachable|starting',namespace=%q,env=%q,environment=%q,team=%q}
+            == 1" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
+            $labels.environment $labels.team | query }}the standby is down{{ else }}unknown state of{{ range $i, $unknown :=
+            printf "postgres:without_verdict{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "service" }}{{ if $i }}
+            and{{ end }} {{ $unknown.Labels.service | reReplaceAll "postgres_rw" "the write port" | reReplaceAll
+            "postgres_ro" "the read port" }}{{ end }}{{ end }}{{ range printf
             "postgres:unseen_members:count{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "state" }}; {{ .Value }} {{
             if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}{{ range printf "group by (who,
@@ -1862,8 +1884,14 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
           description: >-
-            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
-            Check the exporter's password, pg_hba.conf and the network.
+            {{ if printf "postgres_ha_leader_elsewhere{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1 unless
+            on (pg_cluster)
+            postgres_ha_member_state{state!~'refused|timeout|unreachable|starting',namespace=%q,env=%q,environment=%q,team=%q}
+            == 1" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
+            $labels.environment $labels.team | query }}The exporter monitors only standbys, and none accepts its connections.
+            Check on the standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would
+            not notice a failure. The database may be healthy. The status page shows the error. Check the exporter's
+            password, pg_hba.conf and the network.{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           dashboard_url: >-

@@ -61,6 +61,10 @@ def of_failover(metric: str, words: str) -> str:
     | query }}}}; {words} {{{{ .Value | humanizeDuration }}}}{{{{ end }}}}"""
 
 
+# Begins the text for an exporter that monitors only standbys, if none of them accepts connections.
+IF_STANDBYS_ARE_DOWN = """{{ if printf "postgres_ha_leader_elsewhere{pg_cluster=%q} == 1 unless on (pg_cluster)
+    postgres_ha_member_state{state!~'refused|timeout|unreachable|starting'} == 1" $labels.scope | query }}"""
+
 # The transaction at the head of a lock queue.
 BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q})" $labels.pg_cluster | query }}; {{ if
     .Value }}pid {{ printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction
@@ -461,9 +465,11 @@ RULES: list[Rule] = [
         "postgres:healthy_members:count",
         why="""
             Members that respond and are not known to be unhealthy. A WAL receiver whose state the exporter may not read
-            counts as healthy.""",
+            counts as healthy. The candidates of an only member are standbys that are not configured.""",
         expr="""
-            count by (pg_cluster, target_site) (
+            1 + max by (pg_cluster, target_site) (fresh(postgres_ha_patroni_failover_candidates) > 0)
+            and on (pg_cluster) count by (pg_cluster) (postgres:member_up:fresh) == 1
+            or count by (pg_cluster, target_site) (
               postgres:member_up:fresh == 1
               unless on (pg_cluster, target_site, member) (
                 max by (pg_cluster, target_site, member) (
@@ -964,15 +970,16 @@ RULES: list[Rule] = [
         expr=f"""
             max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
             unless on (scope) fresh(ha_cause_level_info{{service="postgres",cause="role_gone"}})""",
-        summary="""
-            {{ $labels.scope }}: unknown state of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
+        summary="{{ $labels.scope }}: " + IF_STANDBYS_ARE_DOWN + """the standby is down{{ else }}unknown state
+            of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
-            reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read port" }}{{ end }}{{ range printf
+            reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read port" }}{{ end }}{{ end }}{{ range printf
             "postgres:unseen_members:count{pg_cluster=%q}" $labels.scope | query | sortByLabel "state" }}; {{ .Value }}
             {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}""" + CAUSES,
-        description="""
-            The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error.
-            Check the exporter's password, pg_hba.conf and the network.""",
+        description=IF_STANDBYS_ARE_DOWN + """The exporter monitors only standbys, and none accepts its connections. Check on the
+            standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would not notice a failure.
+            The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
+            network.{{ end }}""",
         dashboard=OVERVIEW, of="scope"),
 
     alert(

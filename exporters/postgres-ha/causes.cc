@@ -196,8 +196,8 @@ const Cause kOnlyServer{"nobody_takes_over",
                         "PostgresNoLeader"};
 const Cause kRunsAsStandby{"no_leader",
                            "runs as a standby, so it accepts no writes",
-                           "Read in its log why it is in recovery. If it follows a new leader on purpose, add that "
-                           "server to members.",
+                           "Read in its log why it is in recovery. If another server has replaced it, follow the "
+                           "runbook.",
                            "",
                            FaultLevel::kOutage,
                            "PostgresNoLeader"};
@@ -544,8 +544,8 @@ const Cause kClockWrong{"clock_offset", "its clock differs from the exporter's b
 
 const Cause kNoCandidate{"no_candidate", "no standby is ready to be promoted", "", kCandidate, FaultLevel::kDanger};
 const Cause kStandbyGone{"standby_gone", "no longer streams to a standby",
-                         "Check that standby, and read its log. If it was removed on purpose, this ends after "
-                         "forget_after, or with expected_members: 1.",
+                         "Check that standby, and read its log. If it was removed on purpose, silence the alert for "
+                         "a day, or set expected_members: 1 if you have a configuration file.",
                          kCandidate, FaultLevel::kDanger};
 const Cause kWithoutUpstream{"few_members",
                              kNotConnected.is,

@@ -286,6 +286,7 @@ absl::StatusOr<std::vector<DataSetOptions>> ReadConfig(Fields& fields) {
     set.rpo_objective_seconds = rpo;
     set.objectives = further;
     set.forget_after = forget_after;
+    if (fields.Has("forget_after")) set.forget_standby_after = forget_after;
     set.lone_interval = pacing.lone_interval;
     set.anchors = anchors;
   }

@@ -127,6 +127,7 @@ struct DataSetOptions {
   std::string name;                   // label pg_cluster
   std::vector<SiteOptions> sites;
   Duration forget_after{};
+  Duration forget_standby_after = std::chrono::hours(24);  // See UnlistedStandby.
   // Replaces look_interval for a single server that streams to no standby. Absent if watch.interval is given.
   std::optional<Duration> lone_interval;
   double rto_objective_seconds = 0, rpo_objective_seconds = 0;

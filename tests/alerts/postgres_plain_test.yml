@@ -58,3 +58,42 @@ tests:
       - eval_time: 3m
         expr: 'count by (member) (ALERTS{alertname="PostgresLagUnknown"})'
         exp_samples: [{labels: '{member="b"}', value: 1}]
+
+  - name: "PostgresStandbyMissing: standbys that are not configured count as members; a has enough, b lacks one"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x20}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="a",target_site="s"}', values: 1x20}
+      - {series: 'postgres_ha_expected_members{pg_cluster="a",target_site="s"}', values: 2x20}
+      - {series: 'ha_service_up{service="postgres",scope="b"}', values: 1x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x20}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="b",target_site="s"}', values: 1x20}
+      - {series: 'postgres_ha_expected_members{pg_cluster="b",target_site="s"}', values: 3x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresStandbyMissing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
+  - name: "PostgresNobodyLooking: the only member is a standby that is stopped (a), or that rejects the exporter (b)"
+    interval: 15s
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="a"}', values: 1x20}
+      - {series: 'postgres_ha_leader_elsewhere{pg_cluster="a"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="a",target_site="s",member="m",state="refused"}', values: 1x20}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="b"}', values: 1x20}
+      - {series: 'postgres_ha_leader_elsewhere{pg_cluster="b"}', values: 1x20}
+      - {series: 'postgres_ha_member_state{pg_cluster="b",target_site="s",member="m",state="denied"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: PostgresNobodyLooking
+        exp_alerts:
+          - exp_labels: {scope: a, pg_cluster: a, site: all, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "a: the standby is down; 1 member refused"
+              description: >-
+                The exporter monitors only standbys, and none accepts its connections. Check on the standby's machine whether
+                PostgreSQL runs, and read its log.
+          - exp_labels: {scope: b, pg_cluster: b, site: all, severity: critical, priority: P1, component: postgres}
+            exp_annotations:
+              summary: "b: unknown state of postgres; 1 member denied"

@@ -52,10 +52,10 @@ def pg_plain_lone_standby(scene: Scene) -> None:
 
 @setup(pages=NO_CANDIDATE, cause="standby_gone", says="no longer streams", up=1, seconds=30)
 def pg_plain_unlisted_standby_lost(scene: Scene) -> None:
-    """Only the primary is configured, and its standby is stopped."""
+    """Only the primary is listed, and its standby is stopped. expected_members spares the wait of ten minutes."""
     primary = Postgres(scene.machine("db1", "postgres"))
     standby = Postgres(scene.machine("db2", "postgres"), follows=primary)
-    watch(scene, primary)
+    watch(scene, primary, expected_members=2)
     expect_complete(scene, "db1")
     until("the standby is counted", lambda: scene.exporter.scrape().get("postgres_ha_patroni_failover_candidates") == 1)
     standby.host.stop("postgres")

@@ -127,8 +127,9 @@ ReportCard UnknownCard(const ClusterSnapshot& cluster, const std::vector<Found>&
     card.title = TitleOf(cluster) + " follows a leader elsewhere";
     return card;
   }
-  ReportCard card =
-      CardOf(TitleOf(cluster), Tri(), "The exporter would not notice a failure.", causes, "PostgresNobodyLooking");
+  const char* lead = cluster.leads_elsewhere ? "The exporter monitors only standbys, and cannot query any of them."
+                                             : "The exporter would not notice a failure.";
+  ReportCard card = CardOf(TitleOf(cluster), Tri(), lead, causes, "PostgresNobodyLooking");
   for (auto& m : cluster.members)
     if (m.reported_leader.IsYes())
       card.rows.emplace_back("According to Patroni",

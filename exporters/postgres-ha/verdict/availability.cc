@@ -3,6 +3,7 @@
 #include "exporters/postgres-ha/causes.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace {
 
@@ -37,6 +38,11 @@ bool AllFollow(const Membership& members, Instant now) {
 // A name may stand for more servers than it has revealed, so only a configured address counts.
 bool IsLoneMember(const Membership& members) {
   return members.all().size() == 1 && members.all().begin()->second.address.configured;
+}
+
+// A drop-in stands beside one server, whichever role that has, and its user cannot list the others.
+bool IsDropIn(const Membership& members) {
+  return IsLoneMember(members) && members.options().sites.front().probe.direct && members.lists().empty();
 }
 
 bool MayLead(const Membership& members, const MemberId& id, const Member& m) {
@@ -91,8 +97,21 @@ void Availability::ObserveAnchor(const Evidence& evidence, bool reached) {
   if (reached) ObserveContact(evidence.begin);
 }
 
+// A former primary in recovery is an outage until it streams from another server.
+void Availability::ObserveRole(const Membership& members, Instant poll_end) {
+  bool is_standby = false;
+  if (IsDropIn(members)) {
+    const Member& m = members.all().begin()->second;
+    if (!m.Answers(poll_end)) return;
+    is_standby = m.sql->in_recovery && (is_standby_ || service_.last_holder().empty() || m.HasReceiver(poll_end));
+  }
+  if (std::exchange(is_standby_, is_standby) != is_standby) ++revision_;
+}
+
 // The conclusion is kept, because a broken stream or a restarted standby says nothing about the upstream server.
 void Availability::ObserveUpstream(const Membership& members, Instant poll_end, const Now& now) {
+  ObserveRole(members, poll_end);
+  if (is_standby_) service_.LoseSight(now);
   if (!AllFollow(members, poll_end)) {
     all_follow_since_.reset();
     return;
@@ -107,6 +126,7 @@ bool Availability::LeadsElsewhere(const Membership& members, Instant now) const 
   const std::vector<SiteOptions>& sites = members.options().sites;
   if (sites.size() > 1) return false;
   if (members.lists().IsStandbyCluster(sites.front().name)) return true;
+  if (IsDropIn(members)) return is_standby_;
   const bool never_led = service_.last_holder().empty();
   return never_led && (AllFollow(members, now) || (has_foreign_upstream_ && members.lists().empty()));
 }

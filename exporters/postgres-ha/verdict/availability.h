@@ -39,11 +39,17 @@ class Availability {
   Result Classify(const Membership& members, const MemberId& id) const;
   // Whether the primary is outside the configuration, as when only a standby site is monitored.
   bool LeadsElsewhere(const Membership& members, Instant now) const;
+  // Whether the only server of a drop-in is a standby by design. It is saved, because a standby that is down or
+  // disconnected does not show it.
+  bool is_standby() const { return is_standby_; }
+  void RestoreIsStandby(bool is_standby) { is_standby_ = is_standby; }
+  int revision() const { return revision_; }  // Grows when is_standby() changes.
 
   Service& service() { return service_; }
   const Service& service() const { return service_; }
 
  private:
+  void ObserveRole(const Membership& members, Instant poll_end);
   std::set<std::string> PossibleLeaders(const Membership& members, const MemberId& leader, Instant now) const;
   bool IsCutOff(Instant since) const;
   RoundResult Conclude(const Membership& members, Attempt round, Instant poll_end, const Now& now);
@@ -58,4 +64,6 @@ class Availability {
   std::optional<Instant> last_contact_;
   std::optional<Instant> all_follow_since_;
   bool has_foreign_upstream_ = false;  // All members have followed for too long to be following a dead leader.
+  bool is_standby_ = false;
+  int revision_ = 0;
 };

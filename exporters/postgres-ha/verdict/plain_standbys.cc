@@ -17,9 +17,11 @@ std::optional<Prospect> ProspectWithoutResponse(const ClusterSnapshot& cluster, 
 
 std::optional<int> UnlistedCandidates(const ClusterSnapshot& cluster, const MemberSnapshot& leader) {
   const Activity* activity = leader.activity.At(cluster.now.at);
-  const bool expects_standby = cluster.expects_unlisted_standby || cluster.leading_site().expected_members > 1;
-  if (!expects_standby || !leader.responds || activity == nullptr) return std::nullopt;
-  return StreamingStandbys(*activity);
+  if (!leader.responds || activity == nullptr || cluster.leads_elsewhere) return std::nullopt;
+  // The operator has declared a standby, so a sender whose details are hidden is taken for it.
+  if (cluster.leading_site().expected_members > 1) return static_cast<int>(activity->senders.size());
+  const std::optional<int> standbys = StreamingStandbys(*activity);
+  return cluster.expects_unlisted_standby || standbys > 0 ? standbys : std::nullopt;
 }
 
 }  // namespace

@@ -116,6 +116,7 @@ Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
     ++known;
     has_idle_disconnected |= IsDisconnected(cluster, m) && !m.lags;
   }
+  if (cluster.members.size() == 1) known += site.failover_candidates.value_or(0);  // These are unlisted standbys.
   const std::string who = cluster.sites.size() > 1 ? "site " + site.name : "";
   Causes causes;
   const bool is_standby_site = cluster.state.up == true && site.name != cluster.leading_site_name;

@@ -2,6 +2,13 @@
 
 #include <algorithm>
 
+namespace {
+
+// A temporary clone, or a provider's replica for maintenance, usually leaves sooner.
+constexpr Duration kExpectedAfter = std::chrono::minutes(10);
+
+}  // namespace
+
 std::optional<int> StreamingStandbys(const Activity& activity) {
   const auto replays = [](const WalSender& sender) { return sender.replayed.has_value(); };
   const auto standbys = std::ranges::count_if(activity.senders, replays);
@@ -17,19 +24,27 @@ void UnlistedStandby::Observe(const Membership& members, const Activity& leader,
   if (has_listed_standbys_) {
     state_ = {};
   } else if (standbys > 0) {
-    state_ = {.is_expected = true};
+    const double since = state_.streams_since_unix_seconds.value_or(now.unix_seconds);
+    const bool is_expected = state_.is_expected || now.unix_seconds - since >= Seconds(kExpectedAfter);
+    state_ = is_expected ? State{.is_expected = true} : State{.streams_since_unix_seconds = since};
   } else if (state_.is_expected) {
     const double gone = state_.gone_unix_seconds.value_or(now.unix_seconds);
-    const bool is_forgotten = now.unix_seconds - gone > Seconds(members.options().forget_after);
+    const bool is_forgotten = now.unix_seconds - gone > Seconds(members.options().forget_standby_after);
     state_ = is_forgotten ? State() : State{.is_expected = true, .gone_unix_seconds = gone};
+  } else {
+    state_ = {};
   }
   if (state_ != before) ++revision_;
 }
 
 JsonValue UnlistedStandby::Save() const {
-  return JsonObject{{"expected", state_.is_expected}, {"gone", state_.gone_unix_seconds}};
+  return JsonObject{{"expected", state_.is_expected},
+                    {"since", state_.streams_since_unix_seconds},
+                    {"gone", state_.gone_unix_seconds}};
 }
 
 void UnlistedStandby::Restore(JsonView saved) {
-  state_ = {.is_expected = saved["expected"].Bool().value_or(false), .gone_unix_seconds = saved["gone"].Number()};
+  state_ = {.is_expected = saved["expected"].Bool().value_or(false),
+            .streams_since_unix_seconds = saved["since"].Number(),
+            .gone_unix_seconds = saved["gone"].Number()};
 }

@@ -10,8 +10,8 @@
 // exporter's role may not see, because pg_basebackup and pg_receivewal then look like standbys.
 std::optional<int> StreamingStandbys(const Activity& activity);
 
-// Remembers that the only member has streamed to a standby, so that the loss of that standby is noticed. It is
-// forgotten after `forget_after`, as a member is that Patroni has listed.
+// Remembers that the only member has streamed to a standby for a long time, so that the loss of that standby is
+// noticed. It is forgotten after `forget_standby_after`.
 class UnlistedStandby {
  public:
   // Call it after each poll of the leader that has read its activity.
@@ -25,6 +25,7 @@ class UnlistedStandby {
  private:
   struct State {
     bool is_expected = false;
+    std::optional<double> streams_since_unix_seconds = {};  // Only until it is expected.
     std::optional<double> gone_unix_seconds = {};
     bool operator==(const State&) const = default;
   };

@@ -184,7 +184,7 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
     const Result result = availability_.Classify(members_, id);
     members_.SetConclusive(id, result != Result::kVoid);
     FinishRound(availability_.ObserveMember(members_, history_.leader(), id, result, trouble, now), e.end, now);
-    if (history_.ObserveSql(members_, id, before, availability_.service(), now)) {
+    if (history_.ObserveSql(members_, id, before, availability_.service(), now) && !availability_.is_standby()) {
       PollFaster(e.end);
       if (look.Writable()) logins_.ObserveNewLeader(e.end);
     }
@@ -352,7 +352,7 @@ int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
          data_.revision() + lost_login_.revision() + clients_.revision() + stuck_standbys_.revision() +
-         unlisted_standby_.revision();
+         unlisted_standby_.revision() + availability_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
@@ -362,7 +362,7 @@ JsonObject DataSet::SaveDetails(const Now& now) const {
           {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
           {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_},
           {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)},
-          {"unlisted_standby", unlisted_standby_.Save()}};
+          {"unlisted_standby", unlisted_standby_.Save()}, {"is_standby", availability_.is_standby()}};
 }
 
 void DataSet::RestoreDetails(JsonView file, const Now& now) {
@@ -374,6 +374,7 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   data_.Restore(file["data"], now);
   lost_login_.Restore(file["login"]);
   unlisted_standby_.Restore(file["unlisted_standby"]);
+  availability_.RestoreIsStandby(file["is_standby"].Bool().value_or(false));
   watched_since_unix_seconds_ = file["watched_since"].Number();
   if (const auto saved_at = SavedAt(file, now)) {
     clients_.Restore(file["blocked_clients"], *saved_at, now.at);

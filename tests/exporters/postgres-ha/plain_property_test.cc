@@ -11,11 +11,10 @@
 namespace plain_property_test {
 
 PlainServers SetUpOf(std::mt19937& random) {
-  const PlainServers layouts[] = {PlainServers::Single(),
-                                  PlainServers::Pair(),
-                                  {{"pg1", "pgc1"}, {"pg1", "pgc1"}},
-                                  {{"pg1", "pg2"}, {"pg1"}},
-                                  {{"pg1", "pg2"}, {"pg2"}}};
+  const PlainServers layouts[] = {
+      PlainServers::Single(),     PlainServers::Pair(),      {{"pg1", "pgc1"}, {"pg1", "pgc1"}},
+      {{"pg1", "pg2"}, {"pg1"}},  {{"pg1", "pg2"}, {"pg2"}}, PlainServers::DropIn("pg1"),
+      PlainServers::DropIn("pg2")};
   PlainServers plain = layouts[random() % std::size(layouts)];
   SiteOptions& site = plain.options.sites.at(0);
   plain.has_pg_monitor = random() % 2 == 0;

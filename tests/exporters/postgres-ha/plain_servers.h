@@ -27,6 +27,12 @@ struct PlainServers {
   }
   static PlainServers Single() { return {{"pg1"}, {"pg1"}}; }
   static PlainServers Pair() { return {{"pg1", "pg2"}, {"pg1", "pg2"}}; }
+  // The drop-in beside one server of a pair.
+  static PlainServers DropIn(const std::string& name) {
+    PlainServers pair({"pg1", "pg2"}, {name});
+    pair.options.sites.at(0).probe.direct = true;
+    return pair;
+  }
 
   std::vector<WalSender>& senders() { return servers.at("pg1").activity.value().senders; }
   void Disconnect(const std::string& standby) {

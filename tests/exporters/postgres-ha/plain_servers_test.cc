@@ -86,24 +86,63 @@ TEST(PlainPair, OutageNamesTheStandbyForAManualFailover) {
 
 TEST(LonePrimary, IsToldOfTheLossOfItsUnlistedStandbyUntilThatIsForgotten) {
   PlainServers primary({"pg1", "pg2"}, {"pg1"});
-  primary.options.forget_after = std::chrono::seconds(100);
-  primary.Run(10);
+  primary.Run(310);
+  primary.RestartExporter();
+  primary.Run(310);
   EXPECT_EQ(primary.Candidates(), 1);
   primary.senders().clear();
   primary.Run(60);
+  primary.at += 23 * 3600;
   primary.RestartExporter();
   primary.Run(30);
   EXPECT_EQ(primary.Candidates(), 0);
   EXPECT_THAT(primary.Alerts(), ElementsAre(kNoCandidate));
+  EXPECT_THAT(RowOf(primary.Page().now, "Do now"), HasSubstr("silence the alert"));
+  primary.at += 3600;
   primary.Run(20);
   EXPECT_EQ(primary.Candidates(), std::nullopt);
   EXPECT_THAT(primary.Alerts(), IsEmpty());
 }
 
+TEST(LonePrimary, ForgetsItsStandbyAfterADayUnlessForgetAfterIsSet) {
+  for (const auto& [key, hours] : {std::pair("", 24), {"forget_after: 1h", 1}}) {
+    Fields fields = Fields::FromText("c.yml", std::string("clusters: [{name: a, members: [{host: db}]}]\n") + key);
+    EXPECT_EQ(ReadConfig(fields).value().at(0).forget_standby_after, std::chrono::hours(hours));
+  }
+}
+
+TEST(LonePrimary, DoesNotMissTemporaryClones) {
+  PlainServers primary = PlainServers::DropIn("pg1");
+  const std::vector<WalSender> clone = primary.senders();
+  for (int visit = 0; visit < 2; ++visit) {
+    primary.senders() = clone;
+    primary.Run(400);
+    EXPECT_EQ(primary.Candidates(), 1);
+    primary.senders().clear();
+    primary.Run(10);
+    EXPECT_EQ(primary.Candidates(), std::nullopt);
+    EXPECT_THAT(primary.Alerts(), IsEmpty());
+  }
+}
+
+TEST(LonePrimary, CountsItsUnlistedStandbyAsADeclaredMember) {
+  for (const bool has_pg_monitor : {true, false}) {
+    PlainServers primary({"pg1", "pg2"}, {"pg1"});
+    primary.has_pg_monitor = has_pg_monitor;
+    primary.options.sites[0].expected_members = 2;
+    primary.Run(10);
+    EXPECT_EQ(primary.Candidates(), 1);
+    EXPECT_THAT(primary.Alerts(), IsEmpty());
+    primary.senders().clear();
+    primary.Run(10);
+    EXPECT_THAT(primary.Alerts(), Contains(kNoCandidate));
+  }
+}
+
 TEST(LonePrimary, ExpectsNoStandbyIfOneMemberIsDeclared) {
   PlainServers primary({"pg1", "pg2"}, {"pg1"});
   primary.options.sites[0].expected_members = 1;
-  primary.Run(10);
+  primary.Run(620);
   primary.senders().clear();
   primary.Run(10);
   EXPECT_THAT(primary.Alerts(), IsEmpty());
@@ -114,7 +153,7 @@ TEST(LonePrimary, DoesNotMissAStandbyThatWasTakenOutOfTheConfiguration) {
   pair.Run(10);
   pair.options.sites[0].members.resize(1);
   pair.set->Configure(pair.options);
-  pair.Run(10);
+  pair.Run(620);
   pair.senders().clear();
   pair.Run(10);
   EXPECT_THAT(pair.Alerts(), IsEmpty());
@@ -125,7 +164,7 @@ TEST(LonePrimary, DoesNotTakeAHiddenSenderForAStandby) {
   PlainServers single = PlainServers::Single();
   single.has_pg_monitor = false;
   single.senders() = {{"pg_basebackup"}};
-  single.Run(10);
+  single.Run(620);
   single.senders().clear();
   single.Run(10);
   EXPECT_THAT(single.Alerts(), IsEmpty());
@@ -169,6 +208,71 @@ TEST(LoneStandby, HasNoOutageOnceItHasFollowedALeader) {
     EXPECT_THAT(standby.Alerts(), ElementsAre("PostgresNeedsAttention"));
     EXPECT_EQ(RowOf(standby.Page().now, "Why"), "pg2: it is not connected to its upstream server.");
   }
+}
+
+TEST(DropInServer, FormerPrimaryIsDownOnlyUntilItStreams) {
+  for (const bool has_pg_monitor : {true, false}) {
+    PlainServers old = PlainServers::DropIn("pg1");
+    old.has_pg_monitor = has_pg_monitor;
+    old.Run(620);
+    const SqlLook primary = std::exchange(old.servers["pg1"], Failed(Answer::kRefused, true));
+    old.Run(10);
+    old.servers["pg1"] = old.servers["pg2"];
+    old.Disconnect("pg1");
+    old.Run(100);
+    EXPECT_THAT(old.Alerts(), ElementsAre("PostgresNoLeader"));
+    EXPECT_THAT(RowOf(old.Page().now, "Do now"), Not(HasSubstr("members")));
+
+    old.servers["pg1"] = old.servers["pg2"];
+    old.servers["pg1"].timeline = old.servers["pg1"].receiving_timeline = 2;
+    old.servers["pg1"].position = old.servers["pg1"].received = 2 * PlainServers::kPosition;
+    for (const char* exporter : {"running", "restarted"}) {
+      old.Run(130);
+      EXPECT_FALSE(old.set->postgres().open_outage()) << exporter;
+      EXPECT_EQ(old.Page().now.grade, Grade::kGood) << exporter;
+      EXPECT_EQ(old.set->pace(), Pace::kCalm) << exporter;
+      old.RestartExporter();
+    }
+    old.Disconnect("pg1");
+    old.Run(30);
+    EXPECT_THAT(old.Alerts(), ElementsAre("PostgresNeedsAttention"));
+
+    old.servers["pg1"] = primary;
+    old.servers["pg1"].timeline = 3;
+    old.servers["pg1"].position = 3 * PlainServers::kPosition;
+    old.Run(10);
+    EXPECT_EQ(old.Snapshot().state.up, true);
+    old.servers["pg1"] = Failed(Answer::kRefused);
+    old.Run(10);
+    EXPECT_THAT(old.Alerts(), ElementsAre("PostgresNoLeader"));
+  }
+}
+
+TEST(DropInServer, DisconnectedStandbyIsATicketWithAndWithoutState) {
+  PlainServers standby = PlainServers::DropIn("pg2");
+  standby.Disconnect("pg2");
+  const auto expect_ticket = [&](const char* exporter) {
+    standby.Run(30);
+    EXPECT_THAT(standby.Alerts(), ElementsAre("PostgresNeedsAttention")) << exporter;
+    EXPECT_THAT(standby.set->postgres().outages(), IsEmpty()) << exporter;
+  };
+  expect_ticket("new");
+  standby.set->Configure(standby.options);
+  expect_ticket("reloaded");
+  standby.RestartExporter();
+  expect_ticket("restarted");
+}
+
+TEST(DropInServer, StoppedStandbyIsNoOutageOfWritesAfterARestartOfTheExporter) {
+  PlainServers standby = PlainServers::DropIn("pg2");
+  standby.Run(10);
+  standby.servers["pg2"] = Failed(Answer::kRefused, true);
+  standby.Run(10);
+  standby.RestartExporter();
+  standby.Run(30);
+  EXPECT_TRUE(standby.Snapshot().leads_elsewhere);
+  EXPECT_THAT(standby.Alerts(), ElementsAre("PostgresNobodyLooking"));
+  EXPECT_THAT(standby.Page().now.lead, HasSubstr("only standbys"));
 }
 
 TEST(FailedPoll, AdviceNamesTheKeyDatabaseIfTheErrorDoes) {
