@@ -253,9 +253,9 @@ TEST_F(RightsLab, WithoutAnyGrantTheVerdictIsComplete) {
     EXPECT_FALSE(page.Has("postgres_ha_connections", of));
     EXPECT_FALSE(page.Has("postgres_ha_replication_sender_state", of));
     EXPECT_FALSE(page.Has("postgres_ha_replication_receiver_streaming", of));
-    EXPECT_TRUE(page.Is("sentinel_exporter_collector_success", target, 0));
-    target["reason"] = "denied";
-    EXPECT_GE(page.Get("sentinel_exporter_collector_failures_total", target).value_or(0), 1);
+    EXPECT_TRUE(page.Is("sentinel_exporter_collector_success", target, 1));
+    const Labels hidden = {{"cause", "details_hidden"}, {"who", member}, {"cause_level", "defect"}};
+    exporter.Await(15, "the missing grant is reported", [&](const Page& p) { return p.Has("ha_cause_level_info", hidden); });
   }
 }
 
