@@ -51,7 +51,9 @@ std::optional<int> CandidatesBySql(const ClusterSnapshot& cluster) {
   std::optional<int> count;
   for (const MemberSnapshot& m : cluster.members) {
     if (!m.prospect || m.id.site != leader->id.site || &m == leader || IsSameServer(m, *leader)) continue;
-    if (m.prospect->promoted.IsUnknown()) return std::nullopt;
+    // Only the leader can tell a standby that is down from one that the exporter cannot reach.
+    const bool is_unobserved = !m.responds && !leader->responds;
+    if (is_unobserved || m.prospect->promoted.IsUnknown()) return std::nullopt;
     const bool is_candidate = m.prospect->promoted.IsYes() || m.prospect->why_not == &cause::kNoManager;
     count = count.value_or(0) + (is_candidate ? 1 : 0);
   }
