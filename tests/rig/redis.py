@@ -120,6 +120,7 @@ class RedisDeployment:
         authority = self.settings.authority
         self.tls = ssl.create_default_context(cafile=authority.file) if authority else None
         self._sentinel_order = list(sentinels)
+        self._certificates: dict[str, Certificate] = {}
         for machine in nodes:
             self.add_node(machine, self.nodes[0])
         # Sentinels look for replicas at their start, and then only every 10 s.
@@ -204,8 +205,10 @@ class RedisDeployment:
 
     def _access_lines(self, machine: Machine, port: int, login_at_master: str) -> list[str]:
         lines = [f"requirepass {PASSWORD}", login_at_master] if self.settings.password else []
-        certificate = self.settings.authority.issue(machine) if self.settings.authority else None
-        return [*listening_lines(port, certificate), *lines]
+        # A second certificate could replace the key while the machine's first server is loading it.
+        if self.settings.authority and machine.name not in self._certificates:
+            self._certificates[machine.name] = self.settings.authority.issue(machine)
+        return [*listening_lines(port, self._certificates.get(machine.name)), *lines]
 
     def _is_replicating(self, machine: Machine) -> bool:
         return "connected" in self.ask(machine, "ROLE")  # INFO may have been renamed.
