@@ -115,8 +115,11 @@ TEST(LocalExporters, WithoutSystemdAConfiguredOneIsRequired) {
   const fs::path file = machine.Write("etc/sentinel/postgres-ha.yml", "clusters: []\n");
   struct statx found {};
   ASSERT_EQ(statx(AT_FDCWD, file.c_str(), 0, STATX_BTIME, &found), 0);
-  if ((found.stx_mask & STATX_BTIME) == 0) GTEST_SKIP() << "the file system does not record when a file was created";
-  EXPECT_THAT(machine.Required(), ElementsAre(kPostgres));
+  // Only a file system that records the time of creation can tell an edited file from the package's.
+  if ((found.stx_mask & STATX_BTIME) != 0)
+    EXPECT_THAT(machine.Required(), ElementsAre(kPostgres));
+  else
+    EXPECT_THAT(machine.Required(), IsEmpty());
 }
 
 }  // namespace sentinelctl::local_exporters_test
