@@ -1,4 +1,4 @@
-"""A single server or a pair without Patroni is complete, and is told when it loses its standby."""
+"""A single server or a pair without Patroni raises no alert while it is healthy. A pair pages when it loses its standby."""
 import subprocess
 
 from postgres_incidents import watch
