@@ -16,9 +16,11 @@ bool IsSet(const std::string& variable) {
   return value != nullptr && *value != '\0';
 }
 
+std::string VariableText(const std::string& variable) { return IsSet(variable) ? std::getenv(variable.c_str()) : ""; }
+
 std::vector<std::string> Listed(const std::string& variable) {
   std::vector<std::string> listed;
-  const std::string value = IsSet(variable) ? std::getenv(variable.c_str()) : "";
+  const std::string value = VariableText(variable);
   for (std::string_view item : Split(value, ','))
     if (!Trim(item).empty()) listed.emplace_back(Trim(item));
   return listed;

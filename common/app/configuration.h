@@ -35,6 +35,8 @@ void ApplySharedKeys(SharedKeys keys);
 
 // The following functions build YAML for Exporter::from_variables. They omit variables that are unset or empty.
 bool IsSet(const std::string& variable);
+// Returns the value of a variable, or "" if it is unset.
+std::string VariableText(const std::string& variable);
 // Splits the value of a variable at commas.
 std::vector<std::string> Listed(const std::string& variable);
 // Quotes a text for YAML, so that a $ in it is not expanded.

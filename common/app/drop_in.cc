@@ -9,7 +9,7 @@
 
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
-#include "common/system/file.h"
+#include "common/system/state_files.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 
@@ -204,7 +204,7 @@ std::string_view ServerVariable(const UsualExporter& usual) {
 std::string UsualValue(const UsualExporter& usual, UsualSetting::Use use) {
   const auto is_given = [&](const UsualSetting& s) { return s.use == use && IsSet(std::string(s.variable)); };
   const UsualSetting* setting = FirstSetting(usual, is_given);
-  return setting == nullptr ? "" : std::getenv(std::string(setting->variable).c_str());
+  return setting == nullptr ? "" : VariableText(std::string(setting->variable));
 }
 
 bool HasPort(const std::string& addresses, int port) {

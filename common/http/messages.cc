@@ -1,7 +1,6 @@
 #include "common/http/messages.h"
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 #include <filesystem>
 
@@ -16,20 +15,6 @@ namespace {
 namespace http = boost::beast::http;
 
 std::string Copied(boost::beast::string_view text) { return {text.data(), text.size()}; }
-
-// A malformed escape remains as it is.
-std::string Unescaped(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = 0;
-    const char* digits = text.data() + i + 1;
-    const bool is_escape =
-        text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
-}
 
 // Health checks in a shell often end their lines without a carriage return, which the parser demands.
 void CompleteLineEndsOfHead(std::string& input) {
@@ -49,7 +34,7 @@ ParsedRequest RequestOf(const http::request<http::string_body>& message) {
   const std::size_t mark = target.find('?');
   const bool is_head = message.method() == http::verb::head;
   return {.request = {.method = is_head ? "GET" : Copied(message.method_string()),
-                      .path = std::filesystem::path(Unescaped(target.substr(0, mark))).lexically_normal(),
+                      .path = std::filesystem::path(PercentDecoded(target.substr(0, mark))).lexically_normal(),
                       .query = mark == target.npos ? "" : target.substr(mark + 1),
                       .accept = Copied(message[http::field::accept]),
                       .accept_encoding = Copied(message[http::field::accept_encoding]),
@@ -123,7 +108,7 @@ std::string QueryParameter(std::string_view query, std::string_view name) {
     if (equals == parameter.npos || !EqualsIgnoringCase(parameter.substr(0, equals), name)) continue;
     std::string value(parameter.substr(equals + 1));
     std::ranges::replace(value, '+', ' ');
-    return Unescaped(value);
+    return PercentDecoded(value);
   }
   return "";
 }

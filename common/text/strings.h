@@ -38,6 +38,8 @@ std::string LowerHex(std::string_view bytes);
 
 // Writes each byte as %XX, except letters, digits, "-._~" and the characters in `keep`.
 std::string PercentEncoded(std::string_view text, std::string_view keep = "");
+// Reverses that. A '%' that begins no escape stands for itself.
+std::string PercentDecoded(std::string_view text);
 
 // Returns the null-terminated array that exec() and getopt() take. It points into `words`.
 std::vector<char*> ArgumentPointers(const std::vector<std::string>& words);

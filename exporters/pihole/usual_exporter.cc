@@ -37,7 +37,7 @@ std::string TimeoutEntry(std::vector<std::string>& warnings) {
 }
 
 std::string TlsEntry() {
-  const std::string skips = IsSet("SKIP_TLS_VERIFICATION") ? AsciiLower(std::getenv("SKIP_TLS_VERIFICATION")) : "";
+  const std::string skips = AsciiLower(VariableText("SKIP_TLS_VERIFICATION"));
   return skips == "true" || skips == "t" || skips == "1" ? "tls: {verify: none}" : "";
 }
 

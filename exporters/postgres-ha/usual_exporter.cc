@@ -4,13 +4,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 
 #include "absl/strings/ascii.h"
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
+#include "common/endpoint/machines.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"
 #include "exporters/postgres-ha/config.h"
@@ -24,8 +24,6 @@ constexpr int kDefaultPostgresPort = 5432;
 constexpr std::size_t kMaxSettingFileBytes = 64 << 10;
 constexpr const char* kPartsOfDataSource[] = {"DATA_SOURCE_URI",       "DATA_SOURCE_URI_FILE", "DATA_SOURCE_USER",
                                               "DATA_SOURCE_USER_FILE", "DATA_SOURCE_PASS",     "DATA_SOURCE_PASS_FILE"};
-
-std::string VariableText(const std::string& name) { return IsSet(name) ? std::getenv(name.c_str()) : ""; }
 
 // Returns nothing if the variable is neither true nor false, as Go spells these.
 std::optional<bool> SwitchVariable(const std::string& name) {
@@ -154,8 +152,7 @@ DataSource WithDefaults(DataSource source) {
 std::string ClusterNameOf(const DataSource& source) {
   const bool is_local =
       source.host.starts_with('/') || source.host == "localhost" || source.host == "127.0.0.1" || source.host == "::1";
-  char machine[256] = {};
-  const std::string host = is_local && gethostname(machine, sizeof machine - 1) == 0 ? machine : source.host;
+  const std::string host = is_local ? HostName() : source.host;
   return source.port == kDefaultPostgresPort ? host : ToText({host, source.port});
 }
 

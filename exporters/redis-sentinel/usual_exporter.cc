@@ -17,8 +17,6 @@ namespace {
 constexpr char kForSeveralServers[] =
     "list several servers in a configuration file, and scrape them through /discovery (see REPLACING.md)";
 
-std::string VariableText(const char* variable) { return IsSet(variable) ? std::getenv(variable) : ""; }
-
 absl::Status ErrorIn(const char* variable, const absl::Status& error) {
   return absl::InvalidArgumentError(std::string(variable) + " " + std::string(error.message()));
 }
@@ -96,7 +94,7 @@ absl::StatusOr<std::string> KeysEntry(std::vector<std::string>& warnings) {
   for (const std::string variable : {"REDIS_EXPORTER_CHECK_SINGLE_KEYS", "REDIS_EXPORTER_CHECK_KEYS",
                                      "REDIS_EXPORTER_CHECK_SINGLE_STREAMS", "REDIS_EXPORTER_CHECK_STREAMS"}) {
     const bool may_be_patterns = variable.find("SINGLE") == variable.npos;
-    const auto list = ParseKeyList(VariableText(variable.c_str()), may_be_patterns);
+    const auto list = ParseKeyList(VariableText(variable), may_be_patterns);
     if (!list.ok()) return ErrorIn(variable.c_str(), list.status());
     for (const WatchedKey& key : list->keys) keys.push_back(absl::StrCat("db", key.database, "=", key.name));
     if (list->patterns > 0)

@@ -1,25 +1,8 @@
 #include "exporters/redis-sentinel/usual_values.h"
 
-#include <charconv>
-
 #include "common/text/strings.h"
 
 namespace {
-
-// A '%' that begins no escape stands for itself.
-std::string WithoutPercentEscapes(std::string_view text) {
-  constexpr int kHexadecimal = 16;
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char* digits = text.data() + i + 1;
-    unsigned char byte = 0;
-    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, kHexadecimal).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
-}
 
 // Compose passes on the quotes of `- NAME="value"`.
 std::string_view WithoutQuotes(std::string_view text) {
@@ -34,8 +17,8 @@ void TakeLogin(std::string_view& rest, RedisUrl& url) {
   if (at == rest.npos) return;
   const std::string_view login = rest.substr(0, at);
   const std::size_t colon = login.find(':');
-  url.user = WithoutPercentEscapes(login.substr(0, colon));
-  if (colon != login.npos) url.password = WithoutPercentEscapes(login.substr(colon + 1));
+  url.user = PercentDecoded(login.substr(0, colon));
+  if (colon != login.npos) url.password = PercentDecoded(login.substr(colon + 1));
   rest.remove_prefix(at + 1);
 }
 
@@ -80,7 +63,7 @@ absl::StatusOr<KeyList> ParseKeyList(std::string_view text, bool may_be_patterns
     if (!database || *database < 0) return absl::InvalidArgumentError("is not a list of keys, such as db2=jobs,mail");
     for (char& c : escaped)
       if (c == '+') c = ' ';
-    const std::string name = WithoutPercentEscapes(escaped);
+    const std::string name = PercentDecoded(escaped);
     if (may_be_patterns && name.find_first_of("*?[]^") != name.npos)
       ++list.patterns;
     else
