@@ -70,10 +70,14 @@ void RunMoreBlockingTasksThanThreads() {
       return PoolWork::kOver;
     }));
   };
+  std::thread([] {}).join();  // A sanitizer starts a thread of its own with the first one.
+  const auto outside_the_pool = Threads();
   while (works.size() < kThreads) add();
   CHECK_THAT(Eventually([&] { return begun == kThreads; }));
   ForbidNewThreads();
   while (works.size() < kTasks) add();
+  // The pool meets the limit only once its spare threads have taken a task, too.
+  CHECK_THAT(Eventually([&] { return begun >= static_cast<int>(Threads() - outside_the_pool); }));
   const auto at_the_limit = Threads();
   released.Open();
   works.clear();
