@@ -13,7 +13,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 ALERTS = ROOT / "alerts"
 ADDRESSES = HERE / "addresses.rules"
-ANNOTATIONS = HERE / "annotations.yml"
+DESCRIPTIONS = HERE / "descriptions.yml"
 BUILD = pathlib.Path(os.environ.get("BUILD_DIR", ROOT / "build-test")).resolve()
 EXPORTERS = ("postgres-ha", "redis-sentinel", "pihole", "site-probe", "backup-status")
 
@@ -85,18 +85,29 @@ def as_strings(text: str) -> Any:
 
 
 @functools.cache
-def usual_annotations() -> dict[str, dict[str, str]]:
-    return dict(as_strings(ANNOTATIONS.read_text()))
+def usual_descriptions() -> dict[str, str]:
+    return dict(as_strings(DESCRIPTIONS.read_text()))
+
+
+@functools.cache
+def committed_annotations() -> dict[tuple[str, str], dict[str, str]]:
+    """By alert and component, because several exporters have an alert of the same name."""
+    return {(rule["alert"], rule["labels"]["component"]): rule["annotations"]
+            for path in rule_files() for _, rule in rules_of(path) if "alert" in rule}
 
 
 def annotations_of(alert: str, labels: dict[str, str]) -> dict[str, str]:
     """The annotations that a test need not state, with the addresses of addresses.rules."""
-    if alert not in usual_annotations():
-        raise SystemExit(f"{alert}: has no entry in {ANNOTATIONS.name}")
-    usual = usual_annotations()[alert]
-    return {"description": usual.get("description", ""),
+    committed = committed_annotations().get((alert, labels.get("component", "")))
+    if committed is None:
+        raise SystemExit(f"{alert}: there is no such alert with the component {labels.get('component')}")
+    is_fixed = "{{" not in committed["description"]
+    dashboard = committed["dashboard_url"].partition("/d/")[2].removesuffix("{{ end }}")
+    # A link that selects by a label which the alert lacks keeps its template here, so the test fails.
+    dashboard = re.sub(r"{{ \$labels\.(\w+) }}", lambda label: labels.get(label[1], label[0]), dashboard)
+    return {"description": committed["description"] if is_fixed else usual_descriptions().get(alert, ""),
             "runbook_url": f"http://exporter/runbooks/{alert}.md",
-            "dashboard_url": "http://grafana/d/" + usual["dashboard"].format_map(labels),
+            "dashboard_url": f"http://grafana/d/{dashboard}",
             "status_url": "http://exporter/"}
 
 
