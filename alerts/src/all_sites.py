@@ -53,6 +53,7 @@ RULES: list[Rule] = [
     record("global:working_leader:fresh", "global:working_leader"),
     alert(
         "SitesDisagreeOnLeader", P0, for_="90s",
+        when="exporters on different sites have seen different leaders for 90 s",
         expr="count by (service, scope) (global:working_leader) > 1",
         summary="""
             {{ $labels.scope }}: {{ $value }} {{ $labels.service }} leaders accept writes:{{ range printf
@@ -73,6 +74,7 @@ RULES: list[Rule] = [
     record("global:silence_seconds", "time() - global:newest_sample"),
     alert(
         "SiteMetricsStale", P1, site="",
+        when="a site has sent no metrics to the central store for 3 minutes",
         why="A site whose clock is behind sends samples with old timestamps, but new ones keep arriving.",
         expr=f"""
             max by (site) (

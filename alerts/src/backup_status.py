@@ -33,6 +33,7 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "BackupFailed", P1,
+        when="the last backup failed, or has less than a tenth of its usual size",
         expr="backup:last_run_success == 0",
         summary="""
             {{ $labels.backup }}: the last backup failed{{ range printf "max(backup_last_run_exit_code{backup='%s'}) > 0"
@@ -52,6 +53,7 @@ RULES: list[Rule] = [
         unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)"""),
     alert(
         "BackupNoneLeft", P1, for_="1m",
+        when="no restorable backup is left",
         why="Independent of the schedule and of the past. BackupFailed and BackupNeverSucceeded take precedence.",
         expr="""
             max by (backup) (backup_restorable) == 0
@@ -66,6 +68,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupMissed", P1, for_="1m",
+        when="a backup is overdue",
         why="BackupFailed and BackupNoneLeft take precedence, so that one backup pages once.",
         expr="""
             time() - max by (backup) (backup_deadline_timestamp_seconds) > 0
@@ -80,6 +83,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupNeverSucceeded", P1, for_="1m",
+        when="the first backup is overdue",
         expr="backup:first_overdue_seconds unless on (backup) backup:last_run_success == 0",
         summary="{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}",
         description="""
@@ -89,6 +93,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupWalGap", P1, for_="5m",
+        when="segments are missing from the WAL archive",
         why="BackupNoneLeft takes precedence if no backup has the WAL that it needs.",
         expr="""
             max by (backup) (backup_wal_missing_segments) > 0
@@ -103,6 +108,7 @@ RULES: list[Rule] = [
 
     alert(
         "BackupWalOld", P1, for_="2m",
+        when="the newest archived WAL is too old",
         why="An idle server archives nothing, even with archive_timeout.",
         expr="""
             time() - max by (backup) (backup_wal_newest_timestamp_seconds)

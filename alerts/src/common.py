@@ -83,6 +83,7 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         expr=f'count({targets_on_silent_sites(job)}) == count(up{{job="{job}"}})')
     return [shared, out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
+        when=f"no {job}-exporter of an environment has responded for {for_.replace('s', ' s')}",
         why="""
             Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last
             day. An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address
@@ -170,6 +171,7 @@ def labels_renamed(file: RuleFile, labels: dict[str, str]) -> Alert:
                        f'ha_look_interval_seconds{{service=~"{file.services}",exported_scope!=""}}']
     return alert(
         "ExporterLabelsRenamed", P1, for_="1m",
+        when="Prometheus renames an exporter's labels",
         expr=f"group by (job) ({' or '.join(renamed)})",
         summary="{{ $labels.job }}: Prometheus renames the exporter's labels to exported_*; set honor_labels: true",
         description="""
@@ -196,6 +198,7 @@ def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:
     """name: a template for what the exporters have in common."""
     return alert(
         "ServiceNameConflict", P1, for_="5m", why=why, expr=expr,
+        when="two exporters use one name for different servers",
         summary=f"{name}: exporters use this name for different servers",
         description="""
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of

@@ -145,11 +145,13 @@ def share_and_causes(file: RuleFile, name: str) -> str:
 
 
 def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
-               begins: str = "") -> Alert:
-    """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text."""
+               begins: str = "", *, outages_of: str) -> Alert:
+    """covered_by: the alerts on a single outage. label: what they call the scope. subject: it replaces the scope in the text.
+    outages_of: what fails, in words."""
     share = repeated_outages(file, name, pages=True, begins=begins)
     return alert(
         name, priority,
+        when=f"several outages of {outages_of} fill about a quarter of ten minutes",
         expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
         summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
         description="""

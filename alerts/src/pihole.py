@@ -53,6 +53,7 @@ RULES: list[Rule] = [
     record("pihole:route_down", "max by (route) (fresh(pihole_route_dns_up)) == 0"),
     alert(
         "PiholesDown", P1, for_="90s",
+        when="two Pi-holes, all of them, or their shared address have not resolved names for 90 s",
         why="PiholeNobodyLooking reports one that is down beside others whose state is unknown.",
         expr="""
             count(pihole:not_resolving) > 1
@@ -86,7 +87,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH),
 
     *failing_again(FILE),
-    often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": ""},
+    often_down(FILE, "PiholesOftenDown", P1, {"PiholesDown": ""}, outages_of="all Pi-holes, or of their shared address,",
                subject="""
                    {{ if query "ha_cause_level_info{service='dns_redundancy'}" }}Several Pi-holes{{ else }}DNS{{ end
                    }}{{ if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}"""),
@@ -278,6 +279,7 @@ RULES: list[Rule] = [
             unless on () {declared("PiholeNobodyLooking")}"""),
     alert(
         "PiholeNobodyLooking", P1, for_="90s",
+        when="the state of DNS has been unknown for 90 s",
         why="PiholeBlockingUnknown covers a Pi-hole that is known to resolve.",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="dns"})

@@ -166,6 +166,9 @@ RULES: list[Rule] = [
     *behind_link("postgres", SILENT_LEADERS),
     alert(
         "PostgresNoLeader", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="""
+            no member has accepted writes for 15 s longer than an automatic failover needs; after a clean shutdown, for
+            longer than the RTO""",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"}
             > on (scope) group_left () postgres:promotion_patience_seconds
@@ -194,6 +197,9 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="""
+            writes have failed for 15 s, or for the RTO after a clean shutdown on a site that still responds, and only a
+            manual failover can help""",
         why="""
             There is no automatic failover to wait for. The summary names the member to promote and the writes that this
             loses. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late.
@@ -254,6 +260,7 @@ RULES: list[Rule] = [
               "scope", "$1", "pg_cluster", "(.+)")"""),
     alert(
         "PostgresSplitBrain", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="two members accept writes",
         expr="postgres:split_brain_seconds:recent unless on (scope) postgres:one_leader",
         summary="""
             {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value |
@@ -323,6 +330,7 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresWriteRouteDown", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="the leader is up, but the write port has failed for 30 s",
         expr="""
             postgres:route_outage_seconds:fresh{service="postgres_rw"}
             > scalar(postgres:route_patience_seconds)
@@ -337,6 +345,7 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresWriteRouteReadOnly", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="the write port has led to a read-only member for 30 s",
         expr="""
             (
               postgres:route_outage_seconds:fresh{service="postgres_rw"} > scalar(postgres:route_patience_seconds)
@@ -352,11 +361,15 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="scope"),
 
     *failing_again(FILE),
-    often_down(FILE, "PostgresOftenDown", P0, {OUTAGES: "pg_cluster"}, "pg_cluster"),
+    often_down(FILE, "PostgresOftenDown", P0, {OUTAGES: "pg_cluster"}, "pg_cluster",
+               outages_of="the leader, the write port or the application"),
     fails_often(FILE, "pg_cluster", {f"{OUTAGES}|PostgresOftenDown|PostgresReadRouteDown": "pg_cluster"}),
 
     alert(
         "PostgresClientsBlocked", P0,
+        when="""
+            the leader is up, but clients have been stuck behind a lock or in a pool, or have failed, for 60 s of the last
+            three minutes""",
         why="The other alerts on outages mean that the exporter's own requests fail. Here they succeed.",
         expr="""
             max by (pg_cluster) (fresh(postgres_ha_clients_blocked_seconds)) >= scalar(postgres:blocked_clients_seconds)""",
@@ -442,6 +455,9 @@ RULES: list[Rule] = [
            why="PostgresNoFailoverCandidate reports the last standby if it cannot catch up by itself."),
     alert(
         "PostgresReplicationLag", P1, for_="90s", site=TARGET_SITE,
+        when="""
+            a standby has lagged by more than the objective for 90 s; a paused replay or a broken spare is a ticket if no
+            reader depends on it""",
         expr="""
             postgres:replication_lag_seconds:fresh
             > on (pg_cluster) group_left ()
@@ -536,6 +552,7 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresNoFailoverCandidate", P1, for_="2m", site=TARGET_SITE,
+        when="no standby could be promoted for 2 minutes",
         expr="postgres:failover_candidates:fresh == 0",
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
         + cluster_causes("PostgresNoFailoverCandidate", "who!=''"),
@@ -567,6 +584,7 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
+        when="no member of a site has followed the leader for 2 minutes",
         expr="""
             postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
             unless on (pg_cluster, target_site) (
@@ -612,6 +630,7 @@ RULES: list[Rule] = [
     record("postgres:sites_with_unknown_loss", f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')}"),
     alert(
         "PostgresRpoAtRisk", P1, for_="90s", site=TARGET_SITE,
+        when="a failover to a site would lose more than the RPO",
         expr="""
             postgres:site_prospective_loss_seconds:fresh
             > on (pg_cluster) group_left () postgres:rpo_objective_seconds
@@ -630,6 +649,7 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresMemberDiverged", P1, for_="90s", site=TARGET_SITE,
+        when="a member has WAL that the leader never had",
         expr="""
             max by (pg_cluster, target_site, member) (
               fresh(postgres_ha_member_ahead_bytes)
@@ -648,6 +668,7 @@ RULES: list[Rule] = [
     define("postgres:refusing_standbys", members_with('cause_alert="PostgresSessionsRefused"')),
     alert(
         "PostgresSessionsRefused", P1, for_="90s", site=TARGET_SITE,
+        when="a standby has refused new sessions for 90 s",
         expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
         + member_causes("PostgresSessionsRefused"),
@@ -657,6 +678,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="pg_cluster"),
     alert(
         "PostgresHungPostmaster", P1, for_="90s", site=TARGET_SITE,
+        when="a member has accepted no new sessions for 90 s",
         expr="""
             max by (pg_cluster, target_site, member) (postgres_ha_canary_session_duration_seconds)
             and on (pg_cluster, target_site, member) postgres:canary_up:fresh == 0
@@ -683,6 +705,7 @@ RULES: list[Rule] = [
             )"""),
     alert(
         "PostgresDcsWithoutQuorum", P1, for_="90s", site=TARGET_SITE,
+        when="etcd has had no quorum for 90 s",
         why="""
             If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is
             broken.""",
@@ -705,6 +728,7 @@ RULES: list[Rule] = [
         covered_by=NO_LEADER | {"PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE} | CUT_OFF),
     alert(
         "PostgresDcsAlarm", P1, for_="90s", site=TARGET_SITE,
+        when="etcd has accepted no writes for 90 s because of an alarm",
         expr="postgres:etcd_healthy:count == 0 and on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0",
         summary="{{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes" + ON_SITE,
         description="""
@@ -796,6 +820,7 @@ RULES: list[Rule] = [
     record("postgres:slow_archivers", f"""group by (pg_cluster, member) ({members_with('cause="archiving_slow"')})"""),
     alert(
         "PostgresArchiverFailing", P1, for_="5m", site=TARGET_SITE,
+        when="archiving WAL has failed or hung for 5 minutes",
         why="""
             Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports
             no failure, so waiting files count as well. If no file was ever archived, they also give the duration. A
@@ -966,6 +991,7 @@ RULES: list[Rule] = [
                 postgres_ha_member_state{state!~"primary|read_only|standby"}) == 1)"""),
     alert(
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
+        when="the state of a cluster has been unknown for 90 s",
         why="PostgresDataLost reports a leader that has come back without the exporter's role.",
         expr=f"""
             max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
@@ -984,6 +1010,7 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresSiteNotMonitored", P1, for_="3m", site=TARGET_SITE,
+        when="an exporter has had no usable address for the servers of a configured site for 3 minutes",
         why="One exporter is enough, because lag and loss are known only to an exporter that polls both sites.",
         expr="postgres:unmonitored_sites",
         summary="{{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}"
@@ -1219,6 +1246,9 @@ RULES: list[Rule] = [
               "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"))"""),
     alert(
         "PostgresDataLost", P1,
+        when="""
+            confirmed commits were lost within the last hour, or the leader is a new cluster, an older copy, or empty
+            after an upgrade""",
         why="PostgresTimelineWentBack reports a timeline regression.",
         expr='postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0 or postgres:missing_data',
         summary="""
@@ -1236,6 +1266,7 @@ RULES: list[Rule] = [
 
     alert(
         "PostgresTimelineWentBack", P1,
+        when="an older timeline became the leader again within the last hour",
         expr="""
             time() - max by (pg_cluster) (
               true_time(postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}))

@@ -166,6 +166,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="master_name"),
     alert(
         "RedisNoMaster", P0, labels={"master_name": "{{ $labels.scope }}"},
+        when="no master has accepted writes, or new clients have failed, for 15 s longer than the RTO",
         why="When a lost site returns, its web server may be seen a moment before its Redis.",
         expr="""
             redis:open_outage_seconds:fresh
@@ -188,6 +189,7 @@ RULES: list[Rule] = [
     define("redis:route_up:fresh", 'max by (service, scope) (fresh(ha_service_up{service="redis_rw"}))'),
     alert(
         "RedisWriteRouteDown", P0, labels={"master_name": "{{ $labels.scope }}"},
+        when="the address that clients use has not led to the master for 30 s",
         why="""
             The route is at fault only if the master is up, and has been for long enough for a proxy to follow it. One exporter
             that gets through proves that the route works.""",
@@ -225,6 +227,7 @@ RULES: list[Rule] = [
             or ha_split_brain_seconds_total{service="redis"}"""),
     alert(
         "RedisSplitBrain", P0, labels={"master_name": "{{ $labels.scope }}"},
+        when="two masters have accepted writes for more than 20 s in one episode",
         why="""
             The length of one episode. Each old master that returns causes a short one, and these must not add up. Only the
             exporter can separate two episodes between two scrapes.""",
@@ -246,6 +249,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisSentinelsDisagree", P1, for_="90s",
+        when="the Sentinels have announced different masters for 90 s",
         why="One exporter that sees a contradiction proves it.",
         expr="max by (master_name) (fresh(redis_sentinel_master_addresses)) > 1",
         summary="{{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters"
@@ -275,6 +279,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}"""),
     alert(
         "RedisFailoverNotPossible", P1, for_="90s",
+        when="the Sentinels could not fail over for 90 s",
         why="After a failed attempt the Sentinels pause and then retry. RedisFailoverAborted reports that.",
         expr="""
             redis:failover_possible:fresh == 0 unless on (master_name) redis:alone
@@ -389,6 +394,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisReplicationLoop", P1, for_="90s",
+        when="replicas have followed each other instead of the master for 90 s",
         expr="max by (master_name) (fresh(redis_sentinel_replication_loop)) == 1",
         summary="{{ $labels.master_name }}: replication loop: some replicas follow each other instead of the master",
         description="""
@@ -461,6 +467,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisAofWriteFailing", P1, for_="90s",
+        when="a node has been unable to write its append-only file for 90 s",
         expr=f"""
             (
               {_by_node('fresh(redis_sentinel_persistence_aof_write_ok)')} == 0
@@ -506,6 +513,7 @@ RULES: list[Rule] = [
         expr="max by (master_name, node, kind) (redis_sentinel_rejections_harmful)"),
     alert(
         "RedisWritesRefused", P1, for_="4m",
+        when="a node keeps rejecting a third or more of the writes with OOM or NOREPLICAS",
         expr="""
             redis:node_errors:increase3m{error!~"READONLY|MISCONF"}
             unless on (master_name, node) redis:harmful_rejections{kind="writes"} == 0""",
@@ -520,6 +528,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisReadOnlyErrors", P1, for_="4m",
+        when="a third or more of the writes go to a replica",
         why="A writable replica returns no error, and the writes are lost all the same.",
         expr="""
             redis:node_errors:increase3m{error="READONLY"}
@@ -559,6 +568,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_blocked:fresh{{reason="sentinels_rejected"}}"""),
     alert(
         "RedisClientsRefused", P1, for_="2m",
+        when="the master keeps rejecting a third or more of the requests",
         why="A client whose login fails often gets two kinds of error, so the kinds add up.",
         expr="""
             redis:refused_clients:increase3m > scalar(redis:refused_clients_tolerated)
@@ -574,6 +584,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisDatasetReset", P1,
+        when="a node lost data that is meant to last",
         why="If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter.",
         expr="""
             max by (master_name, node) (
@@ -609,6 +620,7 @@ RULES: list[Rule] = [
               > scalar(redis:snapshot_patience_seconds)"""),
     alert(
         "RedisPersistenceOff", P1, for_="5m",
+        when="a node does not save data that must survive a restart",
         why="A replica that is never promoted endangers no data.",
         expr=f"""
             (
@@ -677,6 +689,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisCanaryFailing", P1,
+        when="test writes failed for one minute in three while the master was up",
         why="""
             The best result of the exporters that see the master up, because the others may have a network problem.
             Outages of the master and missing rights do not count.""",
@@ -706,6 +719,7 @@ RULES: list[Rule] = [
     define("redis:new_clients_checked:fresh", "max by (master_name) (fresh(redis_sentinel_new_clients_checked))"),
     alert(
         "RedisNobodyLooking", P1, for_="90s", labels={"master_name": "{{ $labels.scope }}"},
+        when="the state of a master has been unknown for 90 s",
         why="Masters that are monitored (ha_look_interval_seconds is always present) but whose state is unknown.",
         expr="""
             max by (service, scope) (ha_look_interval_seconds{service="redis"})
@@ -727,6 +741,7 @@ RULES: list[Rule] = [
 
     alert(
         "RedisNoSentinelAnswers", P1, for_="90s",
+        when="no Sentinel has responded for 90 s",
         why="""
             After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All
             exporters give a deployment the same name.""",
@@ -756,7 +771,8 @@ RULES: list[Rule] = [
         dashboard=HEALTH),
 
     *failing_again(FILE),
-    often_down(FILE, "RedisOftenDown", P0, {OUTAGES: "master_name"}, "master_name"),
+    often_down(FILE, "RedisOftenDown", P0, {OUTAGES: "master_name"}, "master_name",
+               outages_of="the master or of the address that clients use"),
     fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
@@ -940,6 +956,7 @@ RULES: list[Rule] = [
               "scope", "$1", "master_name", "(.+)"))"""),
     alert(
         "RedisWritesLost", P1, labels={"master_name": "{{ $labels.scope }}"},
+        when="confirmed writes were lost within the last hour",
         expr="redis:lost_writes:max1h > 0 or on (scope) redis:canary_lost_writes",
         summary="""
             {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{

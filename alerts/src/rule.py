@@ -69,6 +69,7 @@ class Alert:
     site: str = "all"
     labels: dict[str, str] = field(default_factory=dict)
     why: str = ""
+    when: str = ""  # Completes "fires when" in the table of PAGES.md. Each P0 and P1 needs it.
     # Alerts that already report the same incident, with the labels that must be equal. This one does not begin meanwhile.
     covered_by: dict[str, str] = field(default_factory=dict)
 

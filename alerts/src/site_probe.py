@@ -267,6 +267,7 @@ RULES: list[Rule] = [
             and on (target_site) {UNREACHED}"""),
     alert(
         "SiteLinkDown", P1, keep="3m", site=TARGET_SITE,
+        when="a site has served its users for 30 s while none of its database servers responded from here",
         why="""
             A lost site seems to be up until its checks have failed, so it must have served a request after its servers fell silent.
             This alert outlasts those that it holds back.""",
@@ -314,6 +315,7 @@ RULES: list[Rule] = [
             and on () site:all_down"""),
     alert(
         "SitesDown", P0, labels={"answers": "{{ $labels.answers }}"},
+        when="all sites are down, after the same waiting time as SiteDown",
         why="""
             One incident, until all of these sites are up again. `answers` keeps its first value, because another value
             would be another alert and another page.""",
@@ -346,6 +348,9 @@ RULES: list[Rule] = [
               "answers", "yes", "", "")"""),
     alert(
         "SiteDown", P0, site=TARGET_SITE, labels={"answers": "{{ $labels.answers }}"},
+        when="""
+            the active site has been down for longer than `objectives.down`, plus 75 s if it still responds, and longer
+            while a database outage is within its RTO""",
         expr="""
             site:outage_seconds > on (target_site) group_left (answers) site:patience_seconds
             and on (target_site) site:active_down:fresh
@@ -366,6 +371,7 @@ RULES: list[Rule] = [
 
     alert(
         "SiteStandbyNotReady", P1, for_="5m", site=TARGET_SITE,
+        when="the standby site has been down, or has failed the DNS provider's check, for 5 minutes",
         expr=f"""
             (
               site:up:fresh == 0
@@ -395,6 +401,7 @@ RULES: list[Rule] = [
         expr='max by (scope) (fresh(ha_service_up{service="site_path"}))'),
     alert(
         "SiteUnreachable", P0, for_="45s",
+        when="a site is up, but DNS has sent no client to it for 45 s",
         why="The name is missing or points to a wrong address. A site that is down has its own alerts.",
         expr="""
             max(site:clients_up:fresh) == 0
@@ -432,6 +439,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
     alert(
         "SiteClientsNotServed", P1, for_="2m",
+        when="the clients of one resolver have not been served for 2 minutes",
         expr="""
             site:clients_up:fresh == 0
             unless on (scope) site:resolver_fails:fresh
@@ -449,6 +457,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER),
     alert(
         "SiteAddressDown", P1, for_="2m", site=TARGET_SITE,
+        when="one address of a site has been down for 2 minutes",
         expr="""
             max by (target_site, address) (fresh(site_address_up)) == 0
             unless on (target_site) site:up == 0""",
@@ -480,6 +489,7 @@ RULES: list[Rule] = [
     record("site:often_down:ratio", share_of_downtime("SiteRequestsFail", site_scopes, SITE_SCOPE, "target_site", begins=FOR_PAGE)),
     alert(
         "SiteRequestsFail", P1, for_="1m", site=TARGET_SITE,
+        when="more than 5 % of the requests to a site fail, or it or one of its addresses is often down",
         expr="site:single_failures:ratio or site:often_down:ratio",
         summary="""
             {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
@@ -489,7 +499,8 @@ RULES: list[Rule] = [
             limit that was reached.""",
         dashboard=FAILOVER,
         covered_by={"SitesDown|SiteOftenDown": "", "SiteDown|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
-    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name", begins=BEYOND_THRESHOLDS),
+    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name", begins=BEYOND_THRESHOLDS,
+               outages_of="the public name"),
     fails_often(FILE, "target_site",
                 {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": "", "SiteResolverDown|SiteClientsNotServed": "scope",
                  "SiteStandbyNotReady": "target_site"},
@@ -523,6 +534,7 @@ RULES: list[Rule] = [
 
     alert(
         "SiteFailoverOverdue", P1, site=TARGET_SITE,
+        when="the DNS provider has not failed over in time",
         why="""
             A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
             notice that one is up.""",
@@ -590,6 +602,7 @@ RULES: list[Rule] = [
     record("site:check_often_down:ratio", share_of_check("SiteCheckDown", begins=FOR_PAGE)),
     alert(
         "SiteCheckDown", P1, for_="2m", site=TARGET_SITE,
+        when="a check with `page: true` has failed for 2 minutes, or for about a quarter of the time",
         expr="""
             (
               site:check_often_down:ratio
@@ -695,6 +708,7 @@ RULES: list[Rule] = [
             unless on (target_site) site:up == 0"""),
     alert(
         "SiteNobodyLooking", P1, for_="90s",
+        when="the state of a site, or of a check with `page: true`, has been unknown for 90 s",
         why="All checks share one alert, because they usually become unknown together.",
         expr="""
             max by (scope) (ha_look_interval_seconds{service="site"})
