@@ -9,8 +9,8 @@ const Metric kServerConnections("postgres_ha_connections", Type::kGauge,
                           "Client sessions by state.", "state");
 const Metric kApplications("postgres_ha_application_connections", Type::kGauge,
                            "Client sessions by application_name: the ten names with the most "
-                           "sessions, and all others as other. Sessions without a name have an empty "
-                           "one.",
+                           "sessions, and all others as other. Sessions without a name count as "
+                           "unnamed.",
                            "application");
 const Metric kOldest("postgres_ha_oldest_transaction_start_timestamp_seconds", Type::kGauge,
                      "When the oldest open transaction of a client began, idle ones included. Absent if none is open.");

@@ -256,7 +256,7 @@ void CheckCandidatesAreReady(const Scenario& s, const MemberList& candidates, Ch
 
 void CheckCandidatesAreAlike(const Scenario& s, const MemberList& candidates, Checklist& list) {
   if (s.site.canary_interval == Duration::zero())
-    return list.Assume("The standbys are configured like the leader: without the canary they are not compared.");
+    return list.Assume("The standbys are configured like the leader: with canary_interval 0s they are not compared.");
   for (const MemberSnapshot* candidate : candidates) {
     const auto comparison = CompareWithLeader(s.cluster, *candidate);
     if (!comparison)
