@@ -160,5 +160,8 @@ checks(sites_faults servers tests/two-sites COMMAND ${tests}/two-sites/faults)
 checks(sites_ended_pages servers packaging/compose alerts/src/wiring.py tests/two-sites COMMAND ${tests}/two-sites/ended-pages)
 checks(compose_example programs COMMAND ${tests}/reference-design/example_test ${PROJECT_BINARY_DIR})
 
+# The release gate leaves these out, because lint_all, alerts_all, incidents_everywhere and dashboards_all_versions contain them.
+set_property(TEST lint alerts alerts_behaviour incidents_installed dashboards dashboards_queries APPEND PROPERTY LABELS subset)
+
 add_executable(core_bench bench/core_bench.cc)
 target_link_libraries(core_bench PRIVATE flags common prometheus-cpp::core)

@@ -1,39 +1,13 @@
-# For a copy of this repository on GitHub: runs each part of `tests/run --release` on a runner of its own, every night
-# and before a release.
+# For a copy of this repository on GitHub: runs `tests/run --release` and `tests/run --nightly` every night.
 name: nightly
 on:
   schedule: [{cron: "17 1 * * *"}]
   workflow_dispatch:
-  workflow_call:
 permissions: {contents: read}
 jobs:
-  parts:
-    runs-on: ubuntu-24.04
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v5
-        with: {persist-credentials: false}
-      - id: list
-        run: echo "names=$(tests/run --release --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
-  test:
-    needs: parts
-    strategy:
-      fail-fast: false
-      matrix:
-        part: ${{ fromJSON(needs.parts.outputs.names) }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 300
-    container:
-      image: debian:12
-      # The labs create their own network and mount namespaces, and need an init process to reap their servers.
-      options: --privileged --init --volume /var/lib/containers
-    env: {CI: "true", PART: "${{ matrix.part }}"}
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
-      - uses: actions/checkout@v5
-        with: {fetch-depth: 0, persist-credentials: false}
-      # Another user owns the checkout. Tests also clone it, for which git checks the folder .git.
-      - run: for path in "$GITHUB_WORKSPACE" "$GITHUB_WORKSPACE/.git"; do git config --global --add safe.directory "$path"; done
-      - uses: mamba-org/setup-micromamba@v3
-      - run: tests/run --release "$PART"
+  release:
+    uses: ./.github/workflows/parts.yml
+    with: {list: release}
+  nightly:
+    uses: ./.github/workflows/parts.yml
+    with: {list: nightly}

@@ -1,12 +1,13 @@
-# For a copy of this repository on GitHub: a tag such as v0.3.0 makes a release there, if all tests pass. The image and
-# the chart go to the repository's own registry.
+# For a copy of this repository on GitHub: a tag such as v0.3.0 makes a release there, if `tests/run --release` passes.
+# The image and the chart go to the repository's own registry.
 name: release
 on:
   push: {tags: ["v*"]}
 permissions: {contents: read}
 jobs:
   tests:
-    uses: ./.github/workflows/nightly.yml
+    uses: ./.github/workflows/parts.yml
+    with: {list: release}
   release:
     needs: tests
     permissions: {contents: write, packages: write}

@@ -1,0 +1,42 @@
+# shellcheck shell=bash
+# What tests/run and tests/gate/run share: building a preset, and running its tests. They start in the top folder.
+
+# The programs end without joining their threads, as they promise; that is no leak.
+export TSAN_OPTIONS=${TSAN_OPTIONS-report_thread_leaks=0}
+jobs=$(nproc)
+# shellcheck disable=SC2034  # The scripts use it.
+pool=$((4 * jobs + 1))  # Most tests wait.
+
+say() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
+
+# compile PRESET: builds everything of that preset, and sets $build to its folder.
+compile() {
+  local options=(-DWERROR="${CI:-OFF}" -DSKIPS_FAIL="${SKIPS_FAIL:-${CI:-OFF}}")
+  ! command -v ccache >/dev/null || options+=(-DCMAKE_CXX_COMPILER_LAUNCHER=ccache)
+  build=build-$1
+  say "building in $build"
+  mkdir -p "$build"
+  cmake --preset "$1" "${options[@]}" >"$build/cmake.log" || { cat "$build/cmake.log" && exit 1; }
+  ninja --quiet -C "$build" -j "$jobs"
+}
+
+# any LABEL...: the pattern for these labels.
+any() { (IFS='|' && echo "^($*)\$"); }
+
+# check AT_ONCE OPTION...: runs the tests that these options of ctest select. --part K/N takes the Kth of N parts of them.
+check() {
+  local status=0 log=$build/Testing/Temporary/LastTest.log options=()
+  while (($#)); do
+    if [[ $1 == --part ]]; then
+      options+=(-I "${2%/*},,${2#*/}")
+      shift
+    else
+      options+=("$1")
+    fi
+    shift
+  done
+  # Without --timeout, a test that has no limit of its own could hang until the runner ends, and print nothing.
+  ctest --test-dir "$build" --output-on-failure --no-tests=error --timeout 10800 -j "${options[@]}" || status=$?
+  [[ ! -e $log ]] || tests/tools/summary "$log"
+  return "$status"
+}
