@@ -1,6 +1,11 @@
 # The tests of ALL_TESTS, which need servers, root, git, npm or micromamba. README.md explains their labels.
 set(tests ${CMAKE_CURRENT_SOURCE_DIR})
 set(idle ${tests}/tools/idle)  # Tests that compute give way to the labs beside them.
+# A lab takes so many of ctest's slots. The usual runs have about four slots for each core, and those of the sanitizers have one.
+set(lab_slots 3)
+if(SANITIZE)
+  set(lab_slots 1)
+endif()
 
 foreach(name postgres-ha redis-sentinel pihole site-probe)
   checks(${name}_simulation simulation common exporters/${name} tests/exporters/${name} tests/support
@@ -21,7 +26,7 @@ function(lab_tests name seconds)
 
   list(JOIN the_SLOW ":" slow)
   set(run COMMAND ${tests}/lab/retried $<TARGET_FILE:${name}_lab_test>
-    PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS 3 ENVIRONMENT)
+    PROPERTIES TIMEOUT ${seconds} COST ${seconds} PROCESSORS ${lab_slots} ENVIRONMENT)
   checks(${name}_lab lab ${run} GTEST_FILTER=*-${the_BASIC}:${the_APART}:${slow})
   if(the_BASIC)
     checks(${name}_lab_basic basic lab ${run} GTEST_FILTER=${the_BASIC})
@@ -61,7 +66,7 @@ lab_tests(sentinelctl 1200 sentinelctl PkgConfig::SECCOMP
 
 # A failover and a failback, beside the truth of clients.
 checks(site-probe_failover lab COMMAND ${tests}/drill/run --only sites-once --exporter $<TARGET_FILE:site-probe-exporter>
-  PROPERTIES TIMEOUT 400 COST 400 PROCESSORS 3)
+  PROPERTIES TIMEOUT 400 COST 400 PROCESSORS ${lab_slots})
 
 checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
 checks(dashboards_queries basic COMMAND ${idle} ${tests}/dashboards/run --queries PROPERTIES COST 2000)
@@ -91,7 +96,7 @@ checks(lint always COMMAND ${idle} ${tests}/lint)
 checks(odr always COMMAND ${tests}/tools/check-odr ${PROJECT_BINARY_DIR})
 checks(released programs COMMAND ${tests}/released/check ${PROJECT_BINARY_DIR})
 checks(released_probes lab COMMAND ${tests}/released/probes ${PROJECT_BINARY_DIR})
-checks(replacing lab COMMAND ${tests}/replacing/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS 3)
+checks(replacing lab COMMAND ${tests}/replacing/run ${PROJECT_BINARY_DIR} PROPERTIES COST 300 PROCESSORS ${lab_slots})
 checks(released_chart release COMMAND ${tests}/released/chart)
 checks(gate always COMMAND ${tests}/tools/gate_test)
 checks(docs programs COMMAND ${tests}/docs/check ${PROJECT_BINARY_DIR})
