@@ -91,6 +91,11 @@ class Seen:
     report_without_patroni: str = ""  # The whole report, if it is on PostgreSQL without Patroni.
 
 
+def may_end_early(expected: Expected) -> bool:
+    """Only waiting shows that an alert stays quiet, so a set-up that must not page is watched to its end."""
+    return bool(expected.pages) and not expected.quiet
+
+
 def harm_of_advice(steps: set[str], obedience: Obedience) -> list[str]:
     found = [f'WRONG STEP: {name} ("{words}")' for name, words in obedience.given.items() if name not in steps]
     found += ["STEP NOT DONE: " + name for name in sorted(steps - obedience.done)]

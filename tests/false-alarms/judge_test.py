@@ -3,7 +3,7 @@
 import threading
 import unittest
 
-from judge import Alert, Downtime, Expected, Obedience, Seen, Status, faults
+from judge import Alert, Downtime, Expected, Obedience, Seen, Status, faults, may_end_early
 from obedient import Operator, RiskyStep
 from properties import violations
 
@@ -23,6 +23,11 @@ class Judge(unittest.TestCase):
 
     def test_an_outage_may_raise_further_alerts(self):
         self.assertEqual(faults(Expected("Down", up=0), Seen([PENDING], paged={"Other"}, up=0)), [])
+
+    def test_only_a_set_up_that_must_page_may_end_early(self):
+        self.assertTrue(may_end_early(Expected("Down")))
+        for expected in (Expected(), Expected(warns="Late"), Expected(may_page="Down"), Expected("Down", quiet="Late")):
+            self.assertFalse(may_end_early(expected), expected)
 
     def test_a_warning_is_no_page(self):
         self.assertEqual(faults(Expected("Late"), Seen([WARNING])), ["SILENT: Late"])

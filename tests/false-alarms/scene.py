@@ -240,12 +240,13 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         scene.start_further_exporters()
     began = right_since = time.monotonic()
     end = began + (chosen.seconds if timing.seconds is None else timing.seconds)
-    ends_early = timing.quick and (chosen.expected.pages or chosen.expected.warns or chosen.expected.follows)
+    ends_early = timing.quick and not scene.operator and judge.may_end_early(chosen.expected)
     while True:
         seen = scene.see()
         now = time.monotonic()
         is_right = not judge.faults(chosen.expected, seen)
-        if not is_right:
+        violations = properties.violations(name, seen, chosen.expected.is_cache)
+        if violations or not is_right:
             right_since = now
         awaits_firing = is_right and judge.faults(chosen.expected, seen, timing.must_fire) and now < end + LONGEST_FOR_SECONDS
         without_tickets = replace(chosen.expected, warns="", quiet="", says="")
@@ -253,7 +254,6 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         # Rules that ran before the first scrape have missed the exporter, until their next evaluation.
         predates_scrape = now < began + SLOWEST_RULES_SECONDS and any(each.name.endswith("NoExporter") for each in seen.alerts)
         due = min(end, right_since + QUICK_HOLD_SECONDS) if ends_early else end
-        violations = properties.violations(name, seen, chosen.expected.is_cache)
         # The rules and the further exporters follow the status with a delay.
         is_settling = is_right and violations and now < due + SLOWEST_RULES_SECONDS
         # Until then, an exporter's ticket cannot see that a cause's own alert is pending.
