@@ -131,7 +131,9 @@ if(EXISTS ${PROJECT_SOURCE_DIR}/alerts/src)  # The image is built without the ru
     ${PROJECT_SOURCE_DIR} WORKING_DIRECTORY ${PROJECT_BINARY_DIR})
   install(FILES ${PROJECT_BINARY_DIR}/sentinel-rules.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT rules)
 endif()
-install(DIRECTORY ${packages}/examples DESTINATION ${doc}/sentinel-exporters-rules COMPONENT rules)
+# The superseded Compose example works only in a clone, where its user also keeps secrets.
+install(DIRECTORY ${packages}/examples DESTINATION ${doc}/sentinel-exporters-rules COMPONENT rules
+  REGEX "/packaging/examples/(compose[^/]*|secrets|[.]env|README[.]md)$" EXCLUDE)
 debian_package(rules sentinel-exporters-rules "python3 (>= 3.9), python3-yaml"
   "Alert rules, runbooks and dashboards of the Sentinel exporters
  For Prometheus 2.42 or later and Grafana. sentinel-rules adapts them.")
