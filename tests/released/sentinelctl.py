@@ -34,17 +34,21 @@ FORECASTS = [
     {"by": "machine", "gone": "192.0.2.5", "after": "takes_over"},
     {"by": "site", "gone": "north", "after": "by_hand"}]
 
+# Without `machines`, this service on another host might run on 192.0.2.1, too.
+TWO_SERVICES = [FORECASTS[1], FORECASTS[1] | {"scope": "other", "gone": "192.0.2.6"}]
+MACHINES = [{"name": address, "addresses": []} for address in ("192.0.2.1", "192.0.2.6")]
+
 
 @contextlib.contextmanager
-def exporter(grade):
-    """Serves /report, and yields its address."""
+def exporter(grade, forecasts=FORECASTS, **more):
+    """Serves /report with the further keys of `more`, and yields its address."""
     common = {"service": "redis", "scope": "main", "why": "A reason.", "preconditions": [
         {"name": "quorum", "state": "met", "evidence": "Three respond.", "age_seconds": 1, "remedy": "Start one."}]}
     card = {"lead": "Since noon.", "rows": [["Why", "A reason."]], "runbook": "RedisNoMaster"}
     body = json.dumps({"program": "redis-sentinel-exporter", "host": "192.0.2.9", "reports": [{
         "name": "main", "now": card | {"grade": grade, "title": "Redis main"},
         "next": card | {"grade": "good", "title": "It would survive"},
-        "plugs": [common | forecast for forecast in FORECASTS]}]}).encode()
+        "plugs": [common | forecast for forecast in forecasts]}]} | more).encode()
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
@@ -88,8 +92,11 @@ def placeholders():
         (folder / "login").touch(0o600)
         (folder / "login").write_text("user:password\n")
         server.store(samples(begin, begin + HOUR), folder / "data")
-        with server.serving(folder / "data") as prometheus, exporter("good") as healthy, exporter("down") as down:
+        with (server.serving(folder / "data") as prometheus, exporter("good") as healthy, exporter("down") as down,
+              exporter("good", TWO_SERVICES) as no_machines,
+              exporter("good", TWO_SERVICES, declared_machines=MACHINES) as machines):
             yield {"prometheus": prometheus.url, "healthy": healthy, "down": down, "login": folder / "login",
+                   "no_machines": no_machines, "machines": machines,
                    "closed": f"127.0.0.1:{closed.getsockname()[1]}", "folder": folder / "recorded",
                    "begin": begin, "outage": begin + HOUR, "after_outage": begin + 2 * HOUR}
 
