@@ -31,7 +31,7 @@ endfunction()
 
 # Every manual links to these pages.
 function(install_common_pages component package)
-  foreach(page REFERENCE.md REPLACING.md)
+  foreach(page REFERENCE.md REPLACING.md TROUBLESHOOTING.md)
     install_page(${component} ${package} exporters/${page} ${page} -e "s,[(]README.md,(all-exporters.md,g")
   endforeach()
   install_page(${component} ${package} exporters/README.md all-exporters.md)
