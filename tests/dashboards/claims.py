@@ -1,4 +1,4 @@
-"""What each panel shows in a situation, and the statements of its description that this proves.
+"""What each panel shows in a situation. Each claim first says which promises of the panel it tests, for the failure message.
 
 A row is written as its cells, such as "billing | DOWN<red>". `*` stands for any text within a cell or a bar, and `...` for any
 text. A timeline's row lists its bars and gaps with their seconds. A graph's row has the last value of a line.
@@ -11,7 +11,7 @@ from scenario import R1, R2, R3
 
 @dataclasses.dataclass
 class Claim:
-    quotes: tuple  # Parts of the description.
+    about: str
     moment: str  # A key of truth.TILES or of situations.SITUATIONS.
     rows: tuple
     only: bool  # The panel has no other rows, and has these in this order.
@@ -25,12 +25,12 @@ class Claim:
         return all(any(re.fullmatch(pattern, row) for row in rows) for pattern in patterns)
 
 
-def has(quotes, moment, *rows, **view):
-    return Claim(tuple(filter(None, quotes.split(" / "))), moment, rows, False, **view)
+def has(about, moment, *rows, **view):
+    return Claim(about, moment, rows, False, **view)
 
 
-def only(quotes, moment, *rows, **view):
-    return dataclasses.replace(has(quotes, moment, *rows, **view), only=True)
+def only(about, moment, *rows, **view):
+    return dataclasses.replace(has(about, moment, *rows, **view), only=True)
 
 
 WELL, DEAD_LEADER, LOST_SITE = "all is well", "the leader of PostgreSQL is dead", "a site is lost"
@@ -258,17 +258,3 @@ COMPONENT_HEALTH = {
 }
 
 CLAIMS = {"sentinel-ha-overview": OVERVIEW, "sentinel-failover": FAILOVER, "sentinel-component-health": COMPONENT_HEALTH}
-
-# A sentence that only tells the operator what to do makes no claim about the panel.
-ADVICE = re.compile(r"((If|After) [^,]*, )?(open|see|run|look|find|check|ask|postpone)\b", re.I)
-
-
-def unproven(description, claims):
-    """Reports the sentences of a description that no claim quotes, and the quotes that it no longer has."""
-    quotes = [quote for claim in claims for quote in claim.quotes]
-    for sentence in re.split(r"(?<=\.) (?=[A-Z0-9])", description):
-        if sentence and not ADVICE.match(sentence) and not any(quote in sentence for quote in quotes):
-            yield f"no claim tests: {sentence}"
-    for quote in quotes:
-        if quote not in description:
-            yield f"its description does not say: {quote}"

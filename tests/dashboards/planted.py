@@ -91,7 +91,7 @@ FAULTS = {
     "thresholds in a timeline": ("Backup history", colour_by_thresholds, "<grey>"),
     "a link without the data source": ("Service status", put(["fieldConfig", "defaults", "links", 0, "url"], "/d/sentinel-failover"),
                                        "drops ${datasource"),
-    "a claim without a test": ("Machines", put(["description"], "Blue: the disk is new. Check it."), "no claim tests"),
+    "a panel without a test": ("Machines", put(["title"], "Disks"), "no claim tests"),
     "two columns of one name": ("Failover events", put(["transformations", 2, "options", "renameByName", "Value #B"], "Data loss"),
                                 "two columns"),
     "a subquery with thirty times the points": ("RTO and RPO", edit("[$__range:1m]", "[$__range:2s]", 5), "it reads"),

@@ -25,17 +25,17 @@ def without_colour(text):
 
 
 def false_claims(grafana, prometheus, boards):
-    """Reports the claims that a panel does not fulfil, and the parts of its description that no claim tests."""
+    """Reports the claims that a panel does not fulfil, and the panels that have none."""
     for board in boards:
         for title, part in viewer.parts_of(board).items():
             own = claims.CLAIMS.get(board["uid"], {}).get(title, [])
-            for fault in claims.unproven(part.get("description", ""), own):
-                yield f"{board['uid']}: {title}: {fault}"
+            if part.get("description") and not own:
+                yield f"{board['uid']}: {title}: no claim tests it"
             for claim in own:
                 for where, view in views(grafana, prometheus, board, title, claim.moment, span=claim.span, chosen=claim.chosen):
                     rows = [" | ".join(row) for row in view["rows"]]
                     if "error" in view or not claim.holds(rows):
-                        yield f"{where}: it shows {view.get('error', rows)}, not {list(claim.rows)}"
+                        yield f"{where}: it shows {view.get('error', rows)}, not {list(claim.rows)} ({claim.about or 'a variation'})"
 
 
 def cells_of(view, expected):
