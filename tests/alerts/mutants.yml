@@ -1,5 +1,5 @@
 # Mistakes that people make with such rules. rule: where it is made; old, new: what (all of its places
-# in the rule); alert: whose tests must notice, if the rule is a record.
+# in the rule); alert: whose tests must notice, if the rule is a record. The script adds a forgotten `for` to them.
 
 # ---- Evidence: leader and routes
 - {rule: "postgres:service_up:fresh", alert: PostgresNoLeader, name: minimum over observers,
@@ -69,7 +69,6 @@
    old: "and on (job, instance, scope) ha_service_up{service=\"postgres\"} == 1", new: ""}
 - {rule: "postgres:routes_at_fault", alert: PostgresReadRouteDown, name: also without a leader,
    old: "and on (job, instance, scope) ha_service_up{service=\"postgres\"} == 1", new: ""}
-- {rule: PostgresReadRouteDown, name: no for, old: "for: 90s", new: "for: 0s"}
 
 # ---- Evidence: standbys
 - {rule: "postgres:replication_lag_seconds:fresh", alert: PostgresReplicationLag,
@@ -242,11 +241,8 @@
    old: '"of", "prepared", "", ""', new: '"of", "", "", ""'}
 - {rule: PostgresOldTransaction, name: boundary, old: "> on", new: ">= on"}
 - {rule: PostgresWraparoundApproaching, name: boundary, old: "> max by", new: ">= max by"}
-- {rule: PostgresWraparoundApproaching, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: PostgresSequenceRunningOut, name: boundary, old: ">= scalar", new: "> scalar"}
 - {rule: PostgresDcsAlarm, name: boundary, old: "> 0", new: ">= 0"}
-- {rule: PostgresSessionsRefused, name: no for, old: "for: 90s", new: "for: 0s"}
-- {rule: PostgresPendingRestart, name: no for, old: "for: 15m", new: "for: 0s"}
 
 # ---- Blindness
 - {rule: "postgres:without_verdict", alert: PostgresNobodyLooking, name: plain absent,
@@ -285,7 +281,6 @@
 - {rule: PostgresDetailsHidden, name: every observer must read them,
    old: "unless on (pg_cluster, target_site, member) postgres_ha_connections",
    new: "unless on (pg_cluster, target_site, member) count by (pg_cluster, target_site, member) (postgres_ha_connections) > 1"}
-- {rule: PostgresSiteNotMonitored, name: no for, old: "for: 3m", new: "for: 0s"}
 - {rule: PostgresLagUnknown, name: also without a leader,
    old: "and on (pg_cluster) postgres:leader_up:fresh == 1", new: ""}
 - {rule: PostgresLagUnknown, name: also of primaries, old: ') == 1', new: ') >= 0'}
@@ -386,7 +381,6 @@
 - {rule: RedisSentinelsDisagree, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisSentinelsDisagree, name: no freshness guard,
    old: "fresh(", new: "("}
-- {rule: RedisSentinelsDisagree, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisSentinelsDisagree, name: for of one scrape a minute, old: "for: 90s", new: "for: 45s"}
 - {rule: RedisSentinelsDisagree, name: one address is one too many, old: "> 1", new: "> 0"}
 - {rule: "redis:failover_possible:fresh", alert: RedisFailoverNotPossible, name: minimum over observers,
@@ -441,7 +435,6 @@
 - {rule: RedisDownAfterTooLong, name: the fastest Sentinel,
    old: "max by (master_name) (redis_sentinel_view_down_after_seconds)",
    new: "min by (master_name) (redis_sentinel_view_down_after_seconds)"}
-- {rule: RedisDownAfterTooLong, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: RedisConfigMismatch, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisConfigMismatch, name: which key is lost, old: "(master_name, key)", new: (master_name)}
 - {rule: RedisConfigMismatch, name: for too short, old: "for: 5m", new: "for: 4m"}
@@ -465,7 +458,6 @@
 - {rule: RedisReplicationLoop, name: minimum over observers, old: max by, new: min by}
 - {rule: RedisReplicationLoop, name: no freshness guard,
    old: "fresh(", new: "("}
-- {rule: RedisReplicationLoop, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisReplicationLag, name: minimum over observers, old: "max by (master_name, node)", new: "min by (master_name, node)"}
 - {rule: RedisReplicationLag, name: no freshness guard,
    old: "fresh(", new: "("}
@@ -510,7 +502,6 @@
 - {rule: RedisAofWriteFailing, name: without its replication set, old: "group_left (master_name)", new: "group_left ()"}
 - {rule: RedisAofWriteFailing, name: of an AOF that is off,
    old: "aof_enabled", new: "aof_rewriting"}
-- {rule: RedisAofWriteFailing, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisRdbFailing, name: minimum over observers, old: "(max by", new: "(min by"}
 - {rule: RedisRdbFailing, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: "redis:node_errors:increase3m", alert: RedisWritesRefused, name: "the counter's value",
@@ -525,7 +516,6 @@
 - {rule: "redis:node_errors:increase3m", alert: RedisReadOnlyErrors, name: a range of one scrape a minute,
    old: "[3m]", new: "[1m]"}
 - {rule: RedisWritesRefused, name: READONLY as well, old: '{error!~"READONLY|MISCONF"}', new: ""}
-- {rule: RedisWritesRefused, name: no for, old: "for: 4m", new: "for: 0s"}
 - {rule: RedisReadOnlyErrors, name: every error, old: '{error="READONLY"}', new: ""}
 - {rule: RedisReadOnlyErrors, name: for of one scrape, old: "for: 4m", new: "for: 15s"}
 - {rule: RedisCanaryFailing, name: the observer that does worst, old: min by, new: max by}
@@ -543,11 +533,9 @@
 - {rule: RedisNobodyLooking, name: only if nobody ever said, old: "redis:service_up:fresh", new: "ha_service_up"}
 - {rule: RedisNobodyLooking, name: down is no verdict, old: "redis:service_up:fresh", new: "redis:service_up:fresh == 1"}
 - {rule: RedisNobodyLooking, name: of PostgreSQL as well, old: '{service="redis"}', new: ""}
-- {rule: RedisNobodyLooking, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisNoSentinelAnswers, name: the observer that sees least, old: max by, new: min by}
 - {rule: RedisNoSentinelAnswers, name: each observer, old: by (deployment), new: "by (deployment, instance)"}
 - {rule: RedisNoSentinelAnswers, name: one is too few, old: "== 0", new: "<= 1"}
-- {rule: RedisNoSentinelAnswers, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: RedisNoExporter, name: one that is down is enough,
    old: "} == 1 or", new: "} or"}
 - {rule: RedisNoExporter, name: another job, old: 'up{job="redis-sentinel"} == 1', new: "up == 1"}
@@ -654,12 +642,10 @@
 - {rule: PiholesDown, name: only all of them, old: "count(pihole:not_resolving) > 1\n          or ", new: ""}
 - {rule: PiholesDown, name: the only one does not matter,
    old: "or count(pihole:not_resolving) == count(pihole:dns_up:fresh) unless max(pihole_configured) > 1", new: ""}
-- {rule: PiholesDown, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: PiholesDown, name: for of one scrape a minute, old: "for: 90s", new: "for: 45s"}
 - {rule: PiholesDown, name: more than are there, old: "> 1", new: "> 2"}
 - {rule: PiholeDown, name: also with a dead upstream,
    old: 'unless on (pihole) pihole:state:fresh{state="upstream_dead"} == 1', new: ""}
-- {rule: PiholeDown, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: PiholeDown, name: the states that it is not in, old: "'} == 1\"", new: "'} == 0\""}
 - {rule: PiholeUpstreamDead, name: every state, old: '{state="upstream_dead"}', new: ""}
 - {rule: PiholeUpstreamDead, name: for too short, old: "for: 2m", new: "for: 1m"}
@@ -700,7 +686,6 @@
    old: "> on ()", new: ">= on ()"}
 - {rule: PiholeGravityStale, name: a number instead of the metric,
    old: "on () group_left () max(pihole_gravity_age_objective_seconds)", new: "691200"}
-- {rule: PiholeGravityStale, name: no for, old: "for: 1h", new: "for: 0s"}
 - {rule: PiholeListFailing, name: a failed scrape begins anew,
    old: 'last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m])', new: 'pihole_lists{enabled="true",status=~"failed.*"}'}
 - {rule: PiholeListFailing, name: lists of both observers added,
@@ -727,7 +712,6 @@
 - {rule: PiholeNobodyLooking, name: only if nobody ever said, old: "pihole:service_up:fresh", new: "ha_service_up"}
 - {rule: PiholeNobodyLooking, name: down is no verdict, old: "pihole:service_up:fresh", new: "pihole:service_up:fresh == 1"}
 - {rule: PiholeNobodyLooking, name: of Redis as well, old: '{service="dns"}', new: ""}
-- {rule: PiholeNobodyLooking, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: PiholeNobodyLooking, name: also one that resolves,
    old: 'label_replace(pihole:dns_up:fresh, "scope", "$1", "pihole", "(.+)")', new: 'vector(0)'}
 - {rule: PiholeNobodyLooking, name: also all though one resolves,
@@ -791,7 +775,6 @@
 - {rule: BackupNoneLeft, name: all observers must miss them, old: max by (backup) (backup_restorable), new: min by (backup) (backup_restorable)}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not where there never was one, old: "> 0", new: "!= 0"}
 - {rule: "backup:first_overdue_seconds", alert: BackupNoneLeft, name: not those that nobody could check, old: " or backup_last_run_timestamp_seconds", new: ""}
-- {rule: BackupNoneLeft, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupMissed, name: also one that left nothing, old: unless on (backup) max by (backup) (backup_restorable) == 0, new: ""}
 - {rule: BackupUnreadable, name: though another observer may read it, old: min by, new: max by}
 - {rule: BackupUnreadable, name: for too short, old: "for: 15m", new: "for: 10m"}
@@ -805,11 +788,9 @@
 - {rule: BackupMissed, name: boundary, old: "> 0", new: ">= 0"}
 - {rule: BackupMissed, name: also one that never worked, old: "and on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupMissed, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
-- {rule: BackupMissed, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: minimum over observers, old: time() - max by, new: time() - min by}
 - {rule: "backup:first_overdue_seconds", alert: BackupNeverSucceeded, name: also one that worked, old: "unless on (backup) (backup_last_success_timestamp_seconds or backup_last_run_timestamp_seconds)", new: ""}
 - {rule: BackupNeverSucceeded, name: also one that failed, old: "unless on (backup) backup:last_run_success == 0", new: ""}
-- {rule: BackupNeverSucceeded, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupWalGap, name: all observers must see it, old: max by, new: min by}
 - {rule: BackupWalGap, name: two pages for one backup, old: "unless on (backup) max by (backup) (backup_restorable) == 0", new: ""}
 - {rule: BackupWalGap, name: for too short, old: "for: 5m", new: "for: 4m"}
@@ -833,7 +814,6 @@
 - {rule: BackupDiskRoom, name: the smallest that an observer expects, old: max by (backup) (backup_next, new: min by (backup) (backup_next}
 - {rule: BackupDiskRoom, name: for too short, old: "for: 15m", new: "for: 14m"}
 - {rule: BackupDrillFailed, name: minimum over observers, old: max by, new: min by}
-- {rule: BackupDrillFailed, name: no for, old: "for: 1m", new: "for: 0s"}
 - {rule: BackupDrillOverdue, name: the oldest that an observer was told, old: time() - max by, new: time() - min by}
 - {rule: BackupDrillOverdue, name: boundary, old: "> on", new: ">= on"}
 - {rule: BackupDrillOverdue, name: silent if none ever worked,
@@ -906,7 +886,6 @@
    old: "== 0", new: "* 0"}
 - {rule: SiteStandbyNotReady, name: also of the active one,
    old: "unless on (target_site) site:active_down:fresh", new: ""}
-- {rule: SiteStandbyNotReady, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: SiteUnreachable, name: one resolver is enough,
    old: "max(", new: "min("}
 - {rule: SiteUnreachable, name: beside SiteDown,
@@ -948,7 +927,6 @@
    old: "on () group_left () max(site_certificate_objective_seconds)", new: "0"}
 - {rule: SiteResolverStale, name: also where the record leads, old: "unless on (target_site) site:record:fresh", new: ""}
 - {rule: SiteResolverStale, name: of any resolver, old: 'role="clients"', new: 'role=~".+"'}
-- {rule: SiteResolverStale, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: SiteCheckDown, name: one observer is enough, old: max by, new: min by}
 - {rule: SiteCheckDown, name: every check pages, old: "and on (target_site, check) site_check_pages", new: ""}
 - {rule: SiteDependencyDown, name: one observer is enough, old: max by, new: min by}
@@ -984,7 +962,6 @@
    old: "and ignoring (holder) ha_service_up == 1", new: ""}
 - {rule: "global:working_leader", alert: SitesDisagreeOnLeader, name: what is left over counts,
    old: "offset 90s", new: "offset 1h"}
-- {rule: SitesDisagreeOnLeader, name: no for, old: "for: 90s", new: "for: 0s"}
 - {rule: "global:newest_sample", alert: SiteMetricsStale, name: the most silent exporter, old: max by (site), new: min by (site)}
 - {rule: "global:newest_sample", alert: SiteMetricsStale, name: any job,
    old: ",job=~\"JOBS\"", new: ""}
@@ -1001,14 +978,11 @@
 - {rule: "redis:outage_seconds:old_exporters", alert: RedisNoMaster, name: old exporters are not heard,
    old: "timestamp(ha_service_up{service=\"redis\"}) - redis:seen", new: "0 * redis:seen"}
 - {rule: NodeClockOffset, name: only ahead, old: "abs(", new: "("}
-- {rule: NodeClockOffset, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: NodeClockOffset, name: boundary, old: "> scalar", new: ">= scalar"}
 - {rule: NodeClockOffset, name: each exporter there tells of it, old: "(.+):[0-9]+", new: "(.+):[a-z]+"}
 - {rule: NodeMetricsMissing, name: for too short, old: "for: 15m", new: "for: 5m"}
 - {rule: "node:disk_used:ratio", alert: NodeDiskNearLimit, name: the localhost of any team, old: "on () sentinel", new: "on (ANY_ENVIRONMENT) sentinel"}
-- {rule: ConfigurationUnmatched, name: no for, old: "for: 15m", new: "for: 0s"}
 - {rule: ConfigurationUnmatched, name: an exporter that is down empties its machines, old: "[1d]", new: "[2m]"}
-- {rule: NodeStateNotSaved, name: no for, old: "for: 5m", new: "for: 0s"}
 - {rule: NodeStateNotSaved, name: also without a folder, old: "== 0", new: "< 2"}
 - {rule: MonthBudgetBurning, name: one short outage is enough, old: "offset 3d", new: "offset 5m"}
 - {rule: MonthBudgetBurning, name: long after the last outage, old: "offset 6h", new: "offset 3d"}
@@ -1016,7 +990,6 @@
    new: "or 0 * month:total_seconds{is=\"down\"}) >= 0"}
 - {rule: MonthBudgetBurning, name: as if each month had just begun, old: "/ 259200 * scalar(month:rest_seconds)",
    new: "/ 259200 * 2678400"}
-- {rule: MonthBudgetBurning, name: no patience for planned switchovers, old: "for: 15m", new: "for: 0s"}
 - {rule: "month:budget_seconds", alert: MonthBudgetBurning, name: the target of a year, old: "days_in_month()", new: "vector(365)"}
 - {rule: "month:rest_seconds", alert: MonthBudgetBurning, name: the part that is over, old: "days_in_month() - day_of_month() + 1", new: "day_of_month()"}
 
