@@ -176,14 +176,26 @@ groups:
               )
               and on (namespace, env, environment, team, service, scope) (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_failovers_total{kind="switchover",exported_service=""}
-                  - min_over_time(ha_failovers_total{kind="switchover",exported_service=""}[20m])
+                  (
+                    ha_failovers_total{kind="switchover",exported_service=""}
+                    - min_over_time(ha_failovers_total{kind="switchover",exported_service=""}[20m])
+                  )
+                  or (
+                    ha_failovers_total{exported_kind="switchover",exported_service=""}
+                    - min_over_time(ha_failovers_total{exported_kind="switchover",exported_service=""}[20m])
+                  )
                 ) > 0
               )
               unless on (namespace, env, environment, team, service, scope) (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_failovers_total{kind="failover",exported_service=""}
-                  - min_over_time(ha_failovers_total{kind="failover",exported_service=""}[20m])
+                  (
+                    ha_failovers_total{kind="failover",exported_service=""}
+                    - min_over_time(ha_failovers_total{kind="failover",exported_service=""}[20m])
+                  )
+                  or (
+                    ha_failovers_total{exported_kind="failover",exported_service=""}
+                    - min_over_time(ha_failovers_total{exported_kind="failover",exported_service=""}[20m])
+                  )
                 ) > 0
               )
             )

@@ -226,16 +226,25 @@ groups:
       - alert: ConfigurationUnmatched
         expr: >-
           max by (namespace, env, environment, team, kind, name) (
-            ha_unmatched_info{kind!="machine_without_server",exported_service=""}
+            label_replace(
+              label_replace(
+                ha_unmatched_info{kind!="machine_without_server",exported_kind!="machine_without_server",exported_service=""},
+                "kind", "$1", "exported_kind", "(.+)"
+              ),
+              "name", "$1", "exported_name", "(.+)"
+            )
             unless on (namespace, env, environment, team, job, instance)
               ha_cause_info{cause="site_not_monitored",exported_service=""}
           )
           or max by (namespace, env, environment, team, kind, name) (
             label_replace(
               label_replace(
-                ha_machine_has_server{exported_service=""}
+                label_replace(ha_machine_has_server{exported_service=""}, "machine", "$1", "exported_machine", "(.+)")
                 unless on (namespace, env, environment, team, machine) (
-                  max_over_time(ha_machine_has_server{exported_service=""}[1d]) == 1
+                  label_replace(
+                    max_over_time(ha_machine_has_server{exported_service=""}[1d]),
+                    "machine", "$1", "exported_machine", "(.+)"
+                  ) == 1
                 ),
                 "name", "$1", "machine", "(.+)"
               ),

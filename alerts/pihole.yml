@@ -1066,7 +1066,7 @@ groups:
       - alert: PiholeListFailing
         expr: >-
           max by (namespace, env, environment, team, pihole) (
-            sum without (type, status) (last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m]))
+            sum without (type, exported_type, status) (last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m]))
           ) > 0
         for: 2d
         keep_firing_for: 2m

@@ -1194,8 +1194,13 @@ groups:
                 postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
               ) == 0
             )
-            and on (namespace, env, environment, team, pg_cluster, member)
-              label_replace(postgres_ha_replication_sender_state{state="streaming"} == 1, "member", "$1", "standby", "(.+)")
+            and on (namespace, env, environment, team, pg_cluster, member) label_replace(
+              label_replace(
+                postgres_ha_replication_sender_state{state="streaming"},
+                "standby", "$1", "exported_standby", "(.+)"
+              ) == 1,
+              "member", "$1", "standby", "(.+)"
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0

@@ -30,8 +30,8 @@ def before(series: str) -> str:
 
 def changed(kind: str) -> str:
     """Services that changed their leader so lately that the outage of it was not settled yet."""
-    series = f'ha_failovers_total{{kind="{kind}"}}'
-    return f"max {BY} ({series} - min_over_time({series}[20m])) > 0"
+    counters = (f'ha_failovers_total{{{label}="{kind}"}}' for label in ("kind", "exported_kind"))  # A target may have a `kind`.
+    return f"max {BY} ({' or '.join(f'{one} - min_over_time({one}[20m])' for one in counters)}) > 0"
 
 
 def called(name: str, series: str) -> str:

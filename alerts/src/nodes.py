@@ -1,5 +1,5 @@
 """The rules of alerts/nodes.yml."""
-from rule import HEALTH, P2, P3, Rule, RuleFile, alert, record, threshold
+from rule import HEALTH, P2, P3, Rule, RuleFile, alert, record, threshold, with_own
 
 FILE = RuleFile(
     "nodes.yml", group="nodes", interval="1m", prefix="node", component="node", about="""
@@ -20,7 +20,7 @@ def host(series: str, label: str) -> str:
 
 def on_suite_machines(series: str, metric: str) -> str:
     """metric: one of those in `series`."""
-    members = 'label_replace(postgres_ha_member_info, "host", "$1", "exported_host", "(.+)")'  # Targets often have a label `host`.
+    members = with_own("postgres_ha_member_info", "host")
     known = " or ".join((host("sentinel_exporter_build_info", "instance"), members, host("redis_sentinel_node_up", "node")))
     # Another team's Prometheus may send its own localhost to the same store, so these must be in an exporter's environment.
     local = f'{metric}{{instance=~"({BESIDE_PROMETHEUS})(:[0-9]+)?"}} and on () sentinel_exporter_build_info'
@@ -39,6 +39,9 @@ def rules(all_selected: bool) -> list[Rule]:
     def chosen(series: str, metric: str = "node_memory_MemTotal_bytes") -> str:
         return series if all_selected else on_suite_machines(series, metric)
 
+    unmatched = with_own('ha_unmatched_info{kind!="machine_without_server",exported_kind!="machine_without_server"}', "kind", "name")
+    machines = with_own("ha_machine_has_server", "machine")
+    machines_of_the_day = with_own("max_over_time(ha_machine_has_server[1d])", "machine")
     return [
         threshold("node:disk_used_objective_ratio", 0.85, "The share of a file system that may be in use.", recorded=True),
         threshold("node:memory_used_objective_ratio", 0.9, "The share of the memory that may be in use.", recorded=True),
@@ -111,11 +114,11 @@ def rules(all_selected: bool) -> list[Rule]:
             why="""
                 Only Prometheus sees all exporters, so it decides whether a machine has a server. A machine whose exporter is
                 down keeps its server for a day. A PostgreSQL site without a member has an alert of its own.""",
-            expr="""
-                max by (kind, name) (ha_unmatched_info{kind!="machine_without_server"}
-                  unless on (job, instance) ha_cause_info{cause="site_not_monitored"})
+            expr=f"""
+                max by (kind, name) ({unmatched}
+                  unless on (job, instance) ha_cause_info{{cause="site_not_monitored"}})
                 or max by (kind, name) (label_replace(label_replace(
-                  ha_machine_has_server unless on (machine) max_over_time(ha_machine_has_server[1d]) == 1,
+                  {machines} unless on (machine) {machines_of_the_day} == 1,
                   "name", "$1", "machine", "(.+)"), "kind", "machine_without_server", "", ""))""",
             summary="The configuration does not match {{ $labels.name }}: {{ $labels.kind }}",
             description="""

@@ -217,7 +217,7 @@ RULES: list[Rule] = [
         "PiholeListFailing", P2, for_="2d",
         why="The range prevents a failed scrape from restarting the two days.",
         expr="""
-            max by (pihole) (sum without (type, status) (
+            max by (pihole) (sum without (type, exported_type, status) (
               last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m]))) > 0""",
         summary="""
             {{ $labels.pihole }}: {{ $value }} {{ if eq $value 1.0 }}list{{ else }}lists{{ end }} cannot be

@@ -5,7 +5,7 @@ from common import (AT, causes, certificate_expiring, event_window, exporter_dow
                     with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
-                  record, threshold)
+                  record, threshold, with_own)
 
 FILE = RuleFile(
     "postgres-ha.yml", group="postgres-ha", interval="5s", prefix="postgres", component="postgres", services="postgres.*",
@@ -515,7 +515,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site) (
               postgres:member_up:fresh == 0
               and on (pg_cluster, member) label_replace(
-                postgres_ha_replication_sender_state{{state="streaming"}} == 1,
+                {with_own('postgres_ha_replication_sender_state{state="streaming"}', "standby")} == 1,
                 "member", "$1", "standby", "(.+)")
             )
             unless on (pg_cluster, target_site) {only_out_of_reach("PostgresSiteWithoutStandby")}"""),

@@ -25,6 +25,13 @@ def in_words(label: str, words: dict[str, str]) -> str:
     return "".join(f'{{{{ if eq $labels.{label} "{value}" }}}}{text}{{{{ end }}}}' for value, text in words.items())
 
 
+def with_own(series: str, *labels: str) -> str:
+    """Restores labels of the exporter that Prometheus has renamed to exported_LABEL, because the target has them, too."""
+    for label in labels:
+        series = f'label_replace({series}, "{label}", "$1", "exported_{label}", "(.+)")'
+    return series
+
+
 class RuleFile(NamedTuple):
     path: str  # Below alerts/.
     group: str  # The beginning of the names of its groups.

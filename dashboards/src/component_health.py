@@ -3,6 +3,7 @@ from grafana import (BROKEN, CALM, EVENT, LEADS, ORANGE, RED, UNKNOWN, WORKS, YE
                      graph, limits, row, table, timeline, words)
 from queries import (CLUSTER, MASTER, SCOPE, ago, firing, fresh, last_backup_run, named, now_or_unknown, once, pace,
                      pihole_states, watched)
+from rule import with_own
 from server_load import server_load
 from shared import ANNOTATIONS, LINKS, PIHOLE, STATE, VARIABLES
 
@@ -81,6 +82,9 @@ def waiting_clients() -> list[Json]:
     def of_blocker(name: str) -> str:
         return current(name, f"{member}, application, state")
 
+    def of_pool(name: str) -> str:
+        return once(with_own(fresh(f"postgres_ha_pgbouncer_{name}{{{CLUSTER}}}"), "database", "user"), pool)
+
     def by_queue(of_locks: str, of_pools: str) -> Query:
         locks = f'''label_replace(label_join({of_locks}, "detail", ", ", "application", "state"),
           "queue", "lock on $1", "member", "(.+)")'''
@@ -88,14 +92,14 @@ def waiting_clients() -> list[Json]:
           "queue", "PgBouncer $1", "pgbouncer", "(.+)")'''
         return Query(once(f"{locks} or {pools}", "pg_cluster, queue, detail"))
 
-    lock_wait, pool_wait = of_blocker("lock_queue_seconds"), current("pgbouncer_longest_wait_seconds", pool)
+    lock_wait, pool_wait = of_blocker("lock_queue_seconds"), of_pool("longest_wait_seconds")
     # The length of a queue lacks the labels that describe its blocker.
     sessions = f"{lock_wait} * 0 + on ({member}) group_left () {current('lock_queue_sessions', member)}"
     return [
         table("PostgreSQL waiting clients", """Clients that have stopped behind a lock, with the blocker's application, state
               and pid. Clients that wait in PgBouncer, with the pool's database and user. See the runbook of
               PostgresClientsBlocked.""", (15, 5),
-              [by_queue(sessions, current("pgbouncer_waiting_clients", pool)), by_queue(lock_wait, pool_wait),
+              [by_queue(sessions, of_pool("waiting_clients")), by_queue(lock_wait, pool_wait),
                by_queue(of_blocker("lock_blocker_pid"), f"{pool_wait} * 0 - 1")],
               [Column("pg_cluster", "Cluster", 90), Column("queue", "Queue"), Column("detail", "Blocker or pool"),
                Column("Value #C", "PID", 75, unit="none", decimals=0, mappings=words({"-1": ("-", CALM)})),
@@ -183,13 +187,15 @@ def dns() -> list[Json]:
                 - max by (pihole) {pace('pihole_probes_counted_total')})"""
     blocked = f"""(max by (pihole) {pace('pihole_queries_observed_total{result="blocked"}')}
                   - max by (pihole) {pace('pihole_probes_blocked_total')})"""
+    latency = " or ".join(fresh(f'pihole_probe_duration_seconds{{{label}="resolve", transport="udp"}}')
+                          for label in ("probe", "exported_probe"))
     age = f"(time() - max by (pihole) ({fresh('pihole_gravity_last_update_timestamp_seconds')}))"
     return [
         row("DNS"),
         table("Pi-holes", """The state of each Pi-hole, determined primarily by DNS queries. Red: see the runbook under
               Active alerts on HA Overview. If the lists are too old, run pihole -g.""", (15, 5),
               [Query(pihole_states()),
-               Query(f"""max by (pihole) ({fresh('pihole_probe_duration_seconds{probe="resolve", transport="udp"}')})"""),
+               Query(f"max by (pihole) ({latency})"),
                Query(asked), Query(f"{age} / on () group_left () max(pihole_gravity_age_objective_seconds)")],
               [Column("pihole", "Pi-hole"), Column("state", "State", 140, mappings=PIHOLE),
                Column("Value #B", "Latency", 100, unit="s", decimals=1),
@@ -218,7 +224,8 @@ def sites() -> list[Json]:
         row("Sites"),
         graph("Response time by phase", """The slowest check of each site. Resolve: check its DNS. Connect and tls: check
               the network and the load balancer. Wait: check the application.""", (12, 6),
-              [Query(f"max by (target_site, phase) ({fresh('site_check_phase_seconds')})", "{{target_site}} {{phase}}")], "s"),
+              [Query(once(with_own(fresh("site_check_phase_seconds"), "phase"), "target_site, phase"), "{{target_site}} {{phase}}")],
+              "s"),
         table("Certificates", """How long the certificate of each check, and of each server that an exporter connects to, is
               still valid. Orange: find out why it was not renewed, and renew it this week.""", (12, 6),
               [Query(f"{by_name(checks, servers)} / 86400"), Query(by_name(check_is_due, server_is_due))],
@@ -312,8 +319,8 @@ def monitoring() -> list[Json]:
               "no node_exporter", sort="Machine"),
         table("Unreachable targets", """Targets that did not respond at the last scrape. If the target itself is up, check
               the firewall, the password and the host name.""", (24, 5),
-              [Query(f"""max by (job, collector, target) (
-                     {ago("sentinel_exporter_collector_last_success_timestamp_seconds")} and {failing} or {failing} - 1)""")],
+              [Query(once(with_own(f"""{ago("sentinel_exporter_collector_last_success_timestamp_seconds")} and {failing}
+                                       or {failing} - 1""", "target"), "job, collector, target"))],
               [Column("job", "Exporter", 130), Column("collector", "Collector", 110), Column("target", "Target"),
                Column("Value", "Unreachable for", 140, unit="s", decimals=0, mappings=words({"-1": ("since the start", CALM)}))],
               "none", sort="Exporter"),

@@ -31,7 +31,7 @@ def costs() -> list[Json]:
     last = f"ha_last_failover_lost_seconds{{{SCOPE}}} and ha_last_failover_timestamp_seconds * 1000 >= $__from"
     lost = f"""max by (service, scope) (max_over_time(({last})[$__range:1m])
            or label_replace({last}, "as_of", "now", "", "")
-           or ha_change_lost_seconds{{{SCOPE}}} and ignoring (from, to, kind)
+           or ha_change_lost_seconds{{{SCOPE}}} and ignoring (from, to, kind, exported_kind)
            ha_change_timestamp_seconds * 1000 >= $__from)"""
 
     def watched(match: str) -> str:
@@ -73,8 +73,9 @@ def events() -> list[Json]:
 
         times = f'ha_last_failover_timestamp_seconds{{service="{service}", {SCOPE}}}'
         latest = f'label_replace(topk by (ANY_ENVIRONMENT) (1, {last(times, "scope", times)}), "{label}", "$1", "scope", "(.+)")'
-        durations = {name: last(f'{series}{{phase="{name}"}}', label, series) for name in names}
-        return bars(title, about, (12, 6), [Query(f"{seconds} and on ({label}) {latest}", f"{{{{{label}}}}}: {name}")
+        durations = {name: " or ".join(last(f'{series}{{{phase}="{name}"}}', label, series) for phase in ("phase", "exported_phase"))
+                     for name in names}
+        return bars(title, about, (12, 6), [Query(f"({seconds}) and on ({label}) {latest}", f"{{{{{label}}}}}: {name}")
                                             for name, seconds in durations.items()], "s", "no failover")
 
     return [

@@ -8,6 +8,8 @@ and the kept labels to each aggregation and join that does not list ANY_ENVIRONM
 """
 from collections.abc import Iterable
 
+from rule import with_own
+
 SCOPE = 'scope=~"$scope"'
 CLUSTER = 'pg_cluster=~"$scope"'
 MASTER = 'master_name=~"$scope"'
@@ -285,14 +287,15 @@ def changes(series: str, labels: str = "") -> str:
 
     one = f"topk by (service, scope) (1, count by ({exporter}) ({ring(times)}))"
     mine = f"{ring(series)} and on ({exporter}) {one} and on ({exporter}, seq) {ring(times)} * 1000 >= $__from"
-    return f'max by (change{labels}) (label_join({mine}, "change", " ", "service", "scope", "seq"))'
+    restored = with_own(mine, "kind") if "kind" in labels else mine
+    return f'max by (change{labels}) (label_join({restored}, "change", " ", "service", "scope", "seq"))'
 
 
 def change_times() -> str:
     """Returns the time in ms of each change of leader within the time range. Each step reads the samples up to the next
     one, because Grafana 10 and 11 use only 100 steps for an annotation, and the last may be long before now."""
     times = f"last_over_time(ha_change_timestamp_seconds{{{SCOPE}}}[$__interval] offset -$__interval)"
-    return f"max by (service, scope, from, to, kind) ({times}) * 1000 >= $__from"
+    return f"max by (service, scope, from, to, kind) ({with_own(times, 'kind')}) * 1000 >= $__from"
 
 
 def called(series: str, word: str, label: str) -> str:

@@ -689,7 +689,7 @@
 - {rule: PiholeListFailing, name: a failed scrape begins anew,
    old: 'last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m])', new: 'pihole_lists{enabled="true",status=~"failed.*"}'}
 - {rule: PiholeListFailing, name: lists of both observers added,
-   old: "sum without (type, status)", new: "sum by (pihole)"}
+   old: "sum without (type, exported_type, status)", new: "sum by (pihole)"}
 - {rule: PiholeListFailing, name: also those switched off, old: 'enabled="true",', new: ""}
 - {rule: PiholeListFailing, name: also those that are well, old: ',status=~"failed.*"', new: ""}
 - {rule: PiholeListFailing, name: only those without a copy, old: "failed.*", new: "failed_empty"}
