@@ -139,7 +139,8 @@ std::string LockWatch::WhyNobody(const Deadline& deadline) {
   if (scopes.contains(scope)) return ", although Patroni uses that scope";
   std::string names;
   for (auto& name : scopes) names += (names.empty() ? "" : " or ") + name;
-  return names.empty() ? ": check that 'scope' and 'namespace' match Patroni's" : ": set etcd: {scope: " + names + "}";
+  if (names.empty()) return ": check that 'scope' and 'namespace' match Patroni's";
+  return ": name the cluster " + names + ", like Patroni's scope, or set etcd: {scope: " + names + "}";
 }
 
 Next LockWatch::Look(const Deadline& deadline) {

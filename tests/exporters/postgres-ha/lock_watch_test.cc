@@ -86,7 +86,7 @@ TEST_F(LockWatchTest, FindsTheRightNameOfTheScope) {
     LockWatch watch(Options(), [](const DcsLook&) {});
     return std::string(watch.Look(Deadline::In(2s)).status.message());
   };
-  EXPECT_THAT(says({"/service/sentinel/config", "/service/sentinel/leader"}), HasSubstr("/leader': set etcd: {scope: sentinel}"));
+  EXPECT_THAT(says({"/service/sentinel/config", "/service/sentinel/leader"}), HasSubstr("/leader': name the cluster sentinel, like Patroni's scope, or set etcd: {scope: sentinel}"));
   EXPECT_THAT(says({"/service/a/config", "/service/b/config"}), HasSubstr("{scope: a or b}"));
   EXPECT_THAT(says({"/service/main/config", "/service/b/leader"}), HasSubstr("although Patroni uses that scope"));  // it is right
   EXPECT_THAT(says({"/service", "/other/b/leader"}), HasSubstr("check that 'scope' and 'namespace' match"));
