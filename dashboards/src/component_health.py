@@ -307,7 +307,7 @@ def monitoring() -> list[Json]:
               [Query(f"time() - {newest}")],
               [Column("instance", "Prometheus"),
                Column("Value", "Last sample age", 140, unit="s", decimals=0, thresholds=limits("text", (90, BROKEN)), solid=False)],
-              "NOT MONITORED", sort="Prometheus"),
+              "no job scrapes Prometheus", sort="Prometheus"),
         table("Machines", """The fullest disk and the memory in use, from node_exporter. Orange: free space today, because
               PostgreSQL stops when its disk is full.""", (10, 4),
               [in_use(disk), in_use(memory)],
