@@ -5,12 +5,11 @@ import time
 from contextlib import suppress
 
 import viewer
-from rig.compose_example import FOLDER
+from installation import MANUAL, blocks_of
 from rig.name_servers import PUBLIC_NAME, resolve
 from rig.waiting import http, until
-from world import PUBLIC_ADDRESSES, RESOLVER, replace_in
+from world import PUBLIC_ADDRESSES, RESOLVER
 
-MANUAL = (FOLDER / "README.md").read_text()
 # These tickets report a past event, and stay open for an hour or more.
 EVENTS = {"PostgresFailover", "PostgresRtoMissed", "RedisRtoMissed", "SiteRtoMissed", "MonthBudgetBurning"}
 
@@ -46,52 +45,19 @@ def await_quiet(world):
     eventually("all exporters are up, and no alert is active", is_quiet, 420)
 
 
-def step(number):
-    return re.search(rf"(?ms)^## {number}\. .*?^## ", MANUAL)[0]
-
-
-def commands_of_step(number):
-    """Returns the arguments of each Compose command in that step of the manual."""
-    return [line.split() for line in re.findall(r"(?m)^docker compose ([^#\n]*)", step(number))]
-
-
-def prepare(site):
-    """Runs the shell commands of the manual's first step, with the host's own address."""
-    for commands in re.findall(r"(?s)```sh\n(.*?)```", step(1)):
-        site.host.run("bash", "-ec", commands.replace("10.0.0.1", site.address), folder="clone")
-
-
-def install(world):
-    """Follows the rest of the manual on both hosts."""
-    world.on_premise.sql(re.search(r"(?s)```sql\n(.*?)```", MANUAL)[1].replace("...", "exporter $ecret #1"))
-    for site in world.sites:
-        for words in commands_of_step(3) + commands_of_step(4):
-            site.suite(*words)
-        replace_in(site.home / "project/prometheus/prometheus.yml", "scrape_configs:\n", re.search("scrape_configs:[^`]*", MANUAL)[0])
-        site.project("restart", "prometheus")
-        # The tests that run without Compose rely on this.
-        for name, real in json.loads(site.suite("config", "--format=json").replace("$$", "$"))["services"].items():
-            for key in ("environment", "command", "entrypoint", "scale"):
-                assert real.get(key) in (None, site.example.service(name).get(key)), (name, key, real[key])
-    for site in world.sites:
-        eventually("Prometheus scrapes all exporters", lambda: site.query("count(sentinel_exporter_build_info) == 9"))
-
-
 def refusal_of(site, command):
     """Returns the output of a Compose command that must exit with 1."""
     return site.host.run("sh", "-c", 'docker compose "$@" 2>&1; test $? = 1', "sh", *command, folder=site.example.folder)
 
 
 def checks(world):
-    """The connection checks of the manual pass, and whatif knows that a host runs a whole Redis."""
+    """The check also passes beside the running suite, and whatif knows that a host runs a whole Redis."""
     exporters = [f"--exporter={one['instance']}" for one in world.cloud.query("sentinel_exporter_build_info")]
     documented = re.search("docker compose (exec .* whatif .*)", MANUAL)[1].split()
     for command in (documented, documented[:-2] + exporters):
         eventually("whatif refuses", lambda: re.search("(?s)cloud/mymaster +DOWN.*No: ", refusal_of(world.on_premise, command)), 60)
-    results = [site.suite(*words) for site in world.sites for words in commands_of_step(5)
-               if site is world.on_premise or "sentinel-pihole" not in words]
-    failed = [result for result in results if not re.search("(?m)the configuration is valid$", result)]
-    assert len(results) == 9 and not failed, "\n".join(failed)
+    for site in world.sites:
+        assert "All checks passed" in site.type("./check")
 
 
 def healthy(world):
@@ -102,6 +68,22 @@ def healthy(world):
         fired = site.query('max_over_time(ALERTS{alertstate="firing"}[1h]) or ALERTS and ALERTS offset 5m')
         assert not fired, fired
     assert not world.notifications, world.notifications
+
+
+def existing_prometheus(world):
+    """The on-premise host changes to the owner's Prometheus, without a notification. The later phases thus have one of each kind."""
+    site = world.on_premise
+    site.example.edit(PROMETHEUS_DIRECTORY="${PROJECT_DIRECTORY}/prometheus", PROMETHEUS_FILE="prometheus-${SITE}.yml")
+    before = site.project("ps", "--quiet", "etcd", "postgres-primary", "postgres-replica", "postgres-haproxy")
+    site.type(*blocks_of("Use your own Prometheus"))
+    site.url = f"http://{site.address}:9090"
+    site.project("up", "-d")
+    assert site.project("ps", "--quiet", "etcd", "postgres-primary", "postgres-replica", "postgres-haproxy") == before
+    assert "sentinel-prometheus" not in site.suite("ps", "--services")
+    assert site.project("exec", "grafana", "printenv", "SENTINEL_PROMETHEUS_URL") == "http://prometheus:9090"
+    await_quiet(world)
+    assert not world.notifications, world.notifications
+    assert "TestNotification" in world.cloud.type(blocks_of("4. Start")[1])
 
 
 def signal_replay(site, name):
@@ -340,6 +322,7 @@ AFTER_THE_LOSS = {
     "Exporters": ["10.0.0.1:10061 . UP", "10.0.0.2:10061 . UP"],
     "Traffic routing": ["cloud .*active"],
     "Leader history": ["cloud/postgres-primary .*leader"],
+    "Prometheus federation": ["10.0.0.2:10060"],
     "Machines": ["10.0.0.2:9100.*30"],
 }
-PHASES = [checks, healthy, alerts, leader, restore, tunnel_cut, boot_without_tunnel, down_and_up, site_lost]
+PHASES = [checks, healthy, existing_prometheus, alerts, leader, restore, tunnel_cut, boot_without_tunnel, down_and_up, site_lost]

@@ -9,7 +9,7 @@ from contextlib import closing, contextmanager, suppress
 import psycopg2
 
 from docker_host import DockerHost
-from rig import ROOT, receiver
+from rig import receiver
 from rig.compose_example import ADDRESSES, Example
 from rig.host import Host
 from rig.name_servers import PUBLIC_NAME, add_dns_provider, add_dnsmasq, add_knot
@@ -19,12 +19,12 @@ from rig.waiting import http, repeat, until
 HERE = pathlib.Path(__file__).resolve().parent
 PUBLIC_ADDRESSES = {"on-premise": "203.0.113.10", "cloud": "198.51.100.20"}
 RESOLVER = "192.0.2.53"
-BACKUPS = "/var/backups/sentinel"
-# What the owner types into .env, beside the folder of Prometheus.
+BACKUPS = "/var/backups/sentinel/postgres"
+# What the owner types into .env, beside the folder of the project.
 VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.0.1:9999/ticket",
           "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
-          "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
+          "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
 TUNNEL_PORT = 51820
 TUNNEL = """
 [Interface]
@@ -47,7 +47,7 @@ class Site:
 
     def __init__(self, network, name, host_root):
         self.name, self.address = name, ADDRESSES[name]
-        self.url = f"http://{self.address}:9090"
+        self.url = f"http://{self.address}:10060"
         self.machine = network.machine(name, address=PUBLIC_ADDRESSES[name])
         # The switch would otherwise carry the packets between the hosts while the tunnel is down.
         self.machine.at_boot.append(lambda: self.machine.run("ip", "route", "add", "blackhole", "10.0.0.0/24", "metric", "1000"))
@@ -61,9 +61,11 @@ class Site:
             replace_in(project / "patroni.yml", "# In the cloud: ", "")
             replace_in(project / "haproxy.cfg", "  server postgres-replica", "#")
             replace_in(project / "prometheus/prometheus.yml", "on-premise", name)
+            self.host.run("sh", "-c", "mkdir -p ~/.docker && ln -s /opt/cli-plugins ~/.docker/")
+        (project / "prometheus/prometheus.yml").rename(project / f"prometheus/prometheus-{name}.yml")
+        (project / "grafana/datasources").mkdir(parents=True)
         self.use_subnet("172.18.0.0/16")
-        self.example = Example(self.home / "clone", name, PROMETHEUS_DIRECTORY=str(project / "prometheus"), **VALUES)
-        shutil.copy(ROOT + "/packaging/sentinel-backup-run", self.example.folder.parent)
+        self.example = Example(self.home / "clone", name, PROJECT_DIRECTORY=str(project), **VALUES)
 
     def use_subnet(self, subnet):
         (self.home / "project/.env").write_text(
@@ -72,6 +74,9 @@ class Site:
     def project(self, *words):
         """Runs Compose on the owner's project."""
         return self.host.run("docker", "compose", *words, folder="project")
+
+    def members(self):
+        return self.project("exec", "postgres-primary", "patronictl", "-c", "/project/patroni.yml", "list")
 
     def stop_project(self):
         """Runs `down` while the suite keeps running. Some versions of Compose fail because the network is still in use."""
@@ -82,6 +87,11 @@ class Site:
     def suite(self, *words):
         """Runs Compose on the example."""
         return self.host.run("docker", "compose", *words, folder=self.example.folder)
+
+    def type(self, commands):
+        """Runs commands of the manual in the example's folder, and returns all that they print."""
+        script = "exec 2>&1\n" + commands.replace("/opt/sentinel", str(self.home / "project"))
+        return self.host.run("bash", "-e", "-o", "pipefail", "-c", script, folder=self.example.folder)
 
     def sql(self, statement, port=5432):
         with closing(psycopg2.connect(host=self.address, port=port, user="postgres", password="owner-secret", connect_timeout=5,
@@ -127,7 +137,7 @@ class World:
         for alert in message["alerts"]:
             one = alert["labels"] | alert["annotations"] | {"receiver": path[1:], "sender": sender}
             print(f"  {time.strftime('%X')} {path[1:]} from {sender}, {alert['status']}: "
-                  f"{one['priority']} {one['alertname']}: {one['summary']}")
+                  f"{one.get('priority', '')} {one['alertname']}: {one['summary']}")
             if alert["status"] == "firing":
                 self.notifications.append(one)
             if alert["status"] == "firing" and path == "/page":
@@ -155,31 +165,31 @@ class World:
 
     def start_projects(self):
         """Starts the system as it is before the suite arrives."""
-        self.on_premise.project("up", "-d", "postgres-primary")
-        until("PostgreSQL accepts writes", lambda: self.on_premise.sql("create table beats (at timestamptz)", port=5441), 300, pause=2)
+        self.on_premise.project("up", "-d", "--no-deps", "etcd", "postgres-primary")
+        until("it leads", lambda: "Leader" in self.on_premise.members(), 300, pause=2)
+        self.on_premise.project("up", "-d", "--no-recreate")
+        until("PostgreSQL accepts writes", lambda: self.on_premise.sql("create table beats (at timestamptz)"), 300, pause=2)
         for count, site in enumerate(self.sites, 1):
             site.project("up", "-d", "--no-recreate")
             # A base backup would wait minutes for a spread checkpoint.
             until("its standby streams", lambda: self.on_premise.sql("checkpoint") and self.standbys_stream(count), 300, pause=3)
         repeat(lambda: self.on_premise.sql("insert into beats values (now())"), pause=2, seconds=4 * 3600)
         for hours_ago in (162, 0):
-            self.back_up(hours_ago=hours_ago)
+            self.back_up(hours_ago=hours_ago, wrapper=())
         add_dns_provider(self.provider, self.provider, self.public, interval_seconds=30, ttl_seconds=60)
 
     def standbys_stream(self, count=2):
-        """The cloud's standby may stream from either member."""
-        senders = "select count(*) from pg_stat_replication where state = 'streaming'"
-        return sum(self.on_premise.sql(senders, port)[0][0] for port in (5441, 5442)) == count
+        return self.on_premise.sql("select count(*) from pg_stat_replication where state = 'streaming'") == [(count,)]
 
-    def back_up(self, database="postgres", hours_ago=0):
+    def back_up(self, database="postgres", hours_ago=0, wrapper=("sentinel-backup-run", "postgres", "--")):
         """Runs the owner's backup script and the cloud's sync, and returns the path of the dump."""
         name = time.strftime("sentinel_backup_%Y%m%d_%H%M%S.sql.gz", time.localtime(time.time() - hours_ago * 3600))
-        script = f"""set -e
+        script = f"""set -e; umask 077
             docker exec sentinel-postgres-primary-1 pg_dump --clean --if-exists {database} | gzip >{BACKUPS}/{name}
             touch --date='{hours_ago} hours ago' {BACKUPS}/{name}
-            docker exec -i sentinel-minio-1 rclone rcat :s3:backups/{name} <{BACKUPS}/{name}
+            docker exec -i sentinel-minio-1 rclone rcat :s3:backups/postgres/{name} <{BACKUPS}/{name}
             cp -p {BACKUPS}/{name} ."""
-        self.on_premise.host.run("sentinel-backup-run", "postgres", "--", "bash", "-o", "pipefail", "-c", script)
+        self.on_premise.host.run(*wrapper, "bash", "-o", "pipefail", "-c", script)
         shutil.copy2(self.on_premise.home / name, self.cloud.home)
         self.cloud.host.run("cp", "-p", name, BACKUPS)
         return f"{BACKUPS}/{name}"

@@ -9,6 +9,9 @@ route:
       group_wait: 0s
       group_interval: 50s
       repeat_interval: 1m
+    # `setup test` sends this alert to both receivers.
+    - {matchers: ['alertname="TestNotification"'], receiver: page, group_by: ["..."], group_wait: 0s, continue: true}
+    - {matchers: ['alertname="TestNotification"'], receiver: ticket, group_by: ["..."], group_wait: 0s}
 
 receivers:
   - name: page

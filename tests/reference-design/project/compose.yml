@@ -1,4 +1,4 @@
-# The owner's project, which both hosts run, after step 1 of packaging/compose/README.md.
+# The owner's project, which both hosts run, as it is before the suite arrives.
 name: sentinel
 
 x-server: &server
@@ -29,24 +29,21 @@ services:
   etcd:
     <<: *server
     command: etcd --data-dir /data/etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379
-    ports: ["${ADDRESS}:2379:2379"]
     volumes: ["etcd:/data"]
   postgres-primary:
     <<: *patroni
     environment:
       PATRONI_NAME: postgres-primary
-      PATRONI_RESTAPI_CONNECT_ADDRESS: ${ADDRESS}:8008
-      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${ADDRESS}:5441
-    ports: ["${ADDRESS}:8008:8008", "${ADDRESS}:5441:5432"]
+      PATRONI_RESTAPI_CONNECT_ADDRESS: postgres-primary:8008
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: postgres-primary:5432
     volumes: [*project, "primary:/data"]
   postgres-replica:
     <<: *patroni
     profiles: [on-premise]
     environment:
       PATRONI_NAME: postgres-replica
-      PATRONI_RESTAPI_CONNECT_ADDRESS: ${ADDRESS}:8009
-      PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${ADDRESS}:5442
-    ports: ["${ADDRESS}:8009:8008", "${ADDRESS}:5442:5432"]
+      PATRONI_RESTAPI_CONNECT_ADDRESS: postgres-replica:8008
+      PATRONI_POSTGRESQL_CONNECT_ADDRESS: postgres-replica:5432
     volumes: [*project, "replica:/data"]
   postgres-haproxy:
     <<: *server
@@ -54,7 +51,7 @@ services:
     depends_on:
       postgres-primary: {condition: service_started}
       postgres-replica: {condition: service_started, required: false}
-    ports: ["${ADDRESS}:5432:5432", "${ADDRESS}:5433:5433", "${ADDRESS}:7000:7000"]
+    ports: ["${ADDRESS}:5432:5432", "5433:5433"]
 
   redis-master:
     <<: *server
@@ -69,7 +66,7 @@ services:
   backend:
     <<: *server
     command: haproxy -db -f /project/backend.cfg
-    ports: ["${ADDRESS}:8000:8000", "${PUBLIC_ADDRESS}:80:8000"]
+    ports: ["${PUBLIC_ADDRESS}:80:8000"]
   minio:
     <<: *server
     profiles: [on-premise]
@@ -82,13 +79,16 @@ services:
       RCLONE_S3_ENDPOINT: http://localhost:9000
       RCLONE_S3_ACCESS_KEY_ID: owner
       RCLONE_S3_SECRET_ACCESS_KEY: bucket-secret
-    ports: ["${ADDRESS}:9000:9000"]
     volumes: ["/usr/local/bin/minio:/usr/bin/minio:ro", "minio:/data"]
   prometheus:
     <<: *server
-    command: prometheus --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/data
+    command: prometheus --config.file=/etc/prometheus/prometheus-${COMPOSE_PROFILES}.yml --storage.tsdb.path=/data
     ports: ["${ADDRESS}:9090:9090"]
     volumes: ["./prometheus:/etc/prometheus:ro", "prometheus:/data"]
+  grafana:
+    <<: *server
+    command: sleep infinity
+    volumes: ["./grafana:/etc/grafana/provisioning:ro"]
 
 networks:
   default: {ipam: {config: [{subnet: "${SUBNET}"}]}}

@@ -1,0 +1,65 @@
+"""Runs sentinel-rules with the values of .env, for the rules, the dashboards, and the configurations of Prometheus and Alertmanager."""
+import json
+import pathlib
+import shutil
+import string
+import subprocess
+import tempfile
+
+import yaml  # type: ignore[import]
+
+from env import EXAMPLE, SWITCHES, Env, Refusal, read_template
+
+
+def _run(*command: object, stdin: bytes = b"") -> bytes:
+    done = subprocess.run([str(word) for word in command], input=stdin, stdout=subprocess.PIPE, timeout=600)
+    if done.returncode:
+        raise Refusal(f"{pathlib.PurePath(str(command[0])).name} has failed, for the reason above")
+    return done.stdout
+
+
+def _settings(env: Env) -> str:
+    """Each Prometheus scrapes all exporters, but only its own node_exporter, because node alerts take its label `site`."""
+    hosts = [env[name] for name in ("ON_PREMISE_ADDRESS", "CLOUD_ADDRESS") if env[name]]
+    added = {"targets": {name: hosts[:1] if name == "pihole" else hosts for name, switch in SWITCHES.items() if env[switch]},
+             "node_targets": env["LISTEN_ADDRESS"],
+             "alertmanagers": hosts,
+             "links": {"dashboards": env["GRAFANA_URL"]}}
+    lines = "".join(f"{key}: {json.dumps(value)}\n" for key, value in added.items())
+    return f"{(EXAMPLE / 'config/sentinel-rules.yml').read_text()}\n{lines}"
+
+
+def try_files(env: Env) -> None:
+    """Finds mistakes in config/ before an `up` has stopped the running Alertmanager for them."""
+    with tempfile.TemporaryDirectory() as scratch:
+        for folder in ("prometheus", "alertmanager"):
+            pathlib.Path(scratch, folder).mkdir()
+        write_files(Env(env.values | {"PROMETHEUS_DIRECTORY": ""}, env.lines), pathlib.Path(scratch), may_patch=False)
+
+
+def write_files(env: Env, etc: pathlib.Path, may_patch: bool) -> None:
+    """Writes into the folders prometheus, alertmanager and dashboards of `etc`. The user's own Prometheus needs `may_patch`."""
+    with tempfile.TemporaryDirectory() as scratch:
+        settings, alertmanager = pathlib.Path(scratch, "sentinel-rules.yml"), pathlib.Path(scratch, "alertmanager.yml")
+        settings.write_text(_settings(env))
+        rules = [EXAMPLE / "../../alerts/src/sentinel-rules", "--settings", settings]
+
+        # Only the variables that are set are replaced, so that those of Alertmanager's templates stay.
+        alertmanager.write_text(string.Template((EXAMPLE / "config/alertmanager.yml").read_text()).safe_substitute(env.values))
+        _run("patch", "--quiet", alertmanager, stdin=_run(*rules, "patch", alertmanager))
+
+        prometheus = etc / "prometheus" / env["PROMETHEUS_FILE"]
+        if not env["PROMETHEUS_DIRECTORY"]:
+            prometheus.write_text(yaml.safe_dump(read_template("prometheus.yml", env), sort_keys=False))
+        _run(*rules, "rules", etc / "prometheus/sentinel")
+        _run(*rules, "dashboards", etc / "dashboards")
+        shutil.copyfile(alertmanager, etc / "alertmanager/alertmanager.yml")
+        patch = _run(*rules, "patch", prometheus)
+
+    if not env["PROMETHEUS_DIRECTORY"]:
+        _run("patch", "--quiet", prometheus, stdin=patch)
+    elif may_patch:
+        print(_run("patch", "-b", "-V", "numbered", prometheus, stdin=patch).decode(), end="")
+    elif patch:
+        print(patch.decode(), end="")
+        print(f"Your {prometheus.name} needs the changes above. To make them: docker compose run --rm setup prometheus")
