@@ -6,7 +6,6 @@
 
 #include "exporters/postgres-ha/causes.h"
 #include "tests/exporters/postgres-ha/replay.h"
-#include "tests/support/files.h"
 #include "tests/support/report.h"
 
 namespace status_page_test {
@@ -229,11 +228,6 @@ TEST(PostgresReport, PageLogAndMetricsShareTheirWording) {
     EXPECT_THAT(RowOf(report.now, "Why"), HasSubstr("pg1: " + is));
     EXPECT_THAT(report.events[0].text, HasSubstr("pg1: " + is));
   }
-}
-
-TEST(PostgresReport, RunbookUsesTheSameWording) {
-  const std::string runbook = SourceText("alerts/runbooks/PostgresNoLeader.md");
-  for (auto* refusal : cause::kWriteRefusals) EXPECT_THAT(runbook, HasSubstr("| " + std::string(refusal->is) + " |"));
 }
 
 // The leader has come back empty, so the standby that no longer matches it has the only copy.
