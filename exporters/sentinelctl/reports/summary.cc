@@ -66,7 +66,6 @@ constexpr PlainSummary kPlainSummaries[] = {
     {"PiholesDown", "names do not resolve"},
     {"PostgresDataLost", "at least {{$value | humanize1024}}B of WAL was lost", ValueSign::kPositive},
     {"PostgresDataLost", "data is missing"},
-    {"PostgresDcsAlarm", "etcd has raised an alarm and accepts no writes"},
     {"PostgresDcsMemberDown", "unhealthy etcd members: {{$value}}"},
     {"PostgresDcsWithoutQuorum", "etcd has no quorum, or accepts no writes"},
     {"PostgresDetailsHidden", "a member responds, but the exporter cannot open a new session", ValueSign::kZero},

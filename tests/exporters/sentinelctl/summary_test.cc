@@ -53,6 +53,12 @@ TEST(Summary, ABranchingSummaryGivesWayToAPlainOneAndTheLabels) {
             "orders: missing members: 1");
 }
 
+TEST(Summary, OneThatEndsWithItsSiteNeedsNoPlainOne) {
+  const char* summary = R"({{ $labels.pg_cluster }}: etcd is full{{ if ne $labels.target_site "local" }} on site)";
+  EXPECT_EQ(Worded("PostgresDcsAlarm", {{"pg_cluster", "orders"}, {"target_site", "cloud"}}, summary),
+            "orders: etcd is full (target_site=cloud)");
+}
+
 TEST(Summary, TheValueAndTheKindSelectAmongPlainSummaries) {
   const auto reload = [](std::optional<double> value) {
     return Worded("RedisReloadFailed", {{"instance", "a"}}, "{{ if }}", value);
@@ -142,12 +148,18 @@ TEST(Summary, ListsAtMostTwentyFindings) {
   EXPECT_THAT(Worded("PostgresNoLeader", {{"scope", "orders"}}, "", {}, causes), testing::EndsWith("; 118; 119"));
 }
 
+constexpr std::string_view kOnSite =
+    R"({{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }})";
+
 // Whether the first action that is not a label or the value begins an addition to a complete clause.
 bool HasPlainBeginning(std::string summary) {
   std::size_t cut = summary.find("{{");
   while (cut != summary.npos && summary.at(summary.find_first_not_of(" {", cut)) == '$')
     cut = summary.find("{{", cut + 2);
   if (cut == summary.npos) return true;
+  // A report adds the site by itself, so the clause may end with it.
+  if (summary.compare(cut, kOnSite.size(), kOnSite) == 0) summary.erase(cut, kOnSite.size());
+  if (cut == summary.size()) return cut > 0;
   std::size_t addition = cut;
   while (summary.compare(addition, 2, "{{") == 0) addition = summary.find("}}", addition) + 2;
   summary.erase(0, addition);
