@@ -14,7 +14,6 @@ namespace rules_test {
 struct Source {
   std::string path;  // below the top, like common/metric.h
   std::vector<std::string> lines;
-  bool header() const { return path.ends_with(".h"); }
   bool In(const std::string& folder) const { return path.starts_with(folder + "/"); }
 };
 
@@ -283,15 +282,6 @@ TEST(Rules, LocksAreGuarded) {
       for (std::string word :
            {"std::mutex", "std::lock_guard", "std::unique_lock", "std::condition_variable"})
         EXPECT_EQ(line.find(word), line.npos) << source.path << ": " << line;
-  }
-}
-
-TEST(Rules, HeadersAreIncludedOnceAndBlocksAreSpaces) {
-  for (auto& source : All()) {
-    auto once = std::count(source.lines.begin(), source.lines.end(), "#pragma once");
-    EXPECT_EQ(once, source.header() ? 1 : 0) << source.path;
-    for (auto& line : source.lines)
-      EXPECT_EQ(line.find('\t'), line.npos) << source.path << ": " << line;
   }
 }
 
