@@ -165,13 +165,11 @@ using Check = std::function<void(const std::string& what)>;
 
 // Lines that the parser ignores are skipped.
 void TryInfo(std::string& info, const std::string& whose, const Check& check) {
-  static const std::string parser = SourceText("exporters/redis-sentinel/info.cc");
   for (std::size_t begin = 0, end; begin < info.size(); begin = end + 1) {
     end = std::min(info.find('\n', begin), info.size() - 1);
     const std::string line = info.substr(begin, end + 1 - begin), name = line.substr(0, line.find(':'));
-    if (name == line ||
-        (parser.find("{\"" + name + "\"") == parser.npos && !name.starts_with("slave0") && !name.starts_with("db")))
-      continue;
+    const bool is_known = ParseInfo(line).ok() || name.starts_with("slave0") || name.starts_with("db");
+    if (name == line || !is_known) continue;
     const std::string whole = info;
     info.erase(begin, line.size());
     check(whose + " without " + name);
