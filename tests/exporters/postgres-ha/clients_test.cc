@@ -360,6 +360,30 @@ TEST(NewClients, FailureOfOnlyTheExporterIsNamed) {
   }
 }
 
+TEST(OutageEvents, LinkToTheRunbookOfTheirService) {
+  const auto runbooks = [](const Cluster& c) {
+    std::set<std::string> names;
+    for (const Story& event : c.Page().events) names.insert(event.runbook);
+    return names;
+  };
+  Cluster without_leader;
+  without_leader.Play(10, [&](int t) { without_leader.leader = t < 5 ? Primary(1000) : Failed(Answer::kRefused); });
+  EXPECT_THAT(runbooks(without_leader), ElementsAre("PostgresNoLeader"));
+
+  Cluster blocked;
+  blocked.Play(80, [&](int) { blocked.Queue(30); });
+  EXPECT_THAT(runbooks(blocked), ElementsAre("PostgresClientsBlocked"));
+
+  for (const auto& [kind, runbook] : {std::pair(RouteKind::kReadWrite, "PostgresWriteRouteDown"),
+                                      std::pair(RouteKind::kReadOnly, "PostgresReadRouteDown")}) {
+    Cluster c;
+    c.options.sites[0].routes = {{kind, "proxy", 5000}};
+    const RouteLook refused{kind, true, Failed(Answer::kRefused)};
+    c.Play(20, [&](int) { c.Post(RouteEyeName("on-premise", refused.route, true), "", refused); });
+    EXPECT_THAT(runbooks(c), ElementsAre(runbook));
+  }
+}
+
 TEST(NamedCauses, WritePortNamesWhatHaproxyReports) {
   for (auto [status, why] : {std::pair<std::string, const Cause*>("DOWN", &cause::kProxyCheckFails),
                              {"UP", &cause::kBehindProxyFails},

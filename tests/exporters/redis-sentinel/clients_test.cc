@@ -185,6 +185,7 @@ TEST_F(Clients, TheRouteIsAServiceOfItsOwnAndNoServer) {
     EXPECT_EQ(Value("ha_service_up"), 1);
     EXPECT_EQ(Causes(), "proxy:6379 " + cause);
     EXPECT_EQ(Status().now.title, "The address of Redis mymaster is down");
+    EXPECT_EQ(Status().events.at(0).runbook, "RedisWriteRouteDown");
   }
   EXPECT_EQ(deployment.nodes().size(), 3u);
 }
