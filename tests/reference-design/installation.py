@@ -23,7 +23,8 @@ def refuses_wrong_values(site):
 
     before = traces()
     for values, name in (({"SITE": "on-premise"}, "SITE"), ({"CLOUD_ADDRESS": "10.0.0.2/24"}, "CLOUD_ADDRESS"),
-                         ({"BACKUP_DIRECTORY": "/var/backups/sentinel"}, "BACKUP_DIRECTORY"), ({"NETWORK": "sentinel"}, "NETWORK")):
+                         ({"BACKUP_DIRECTORY": "/var/backups/sentinel"}, "BACKUP_DIRECTORY"), ({"NETWORK": "sentinel"}, "NETWORK"),
+                         ({"REDIS_PASSWORD": '"open'}, "REDIS_PASSWORD")):
         right = (site.example.folder / ".env").read_text()
         site.example.edit(**values)
         for command in ("sudo ./prepare", "./check"):
@@ -33,13 +34,24 @@ def refuses_wrong_values(site):
     assert traces() == before
 
 
+def refuses_other_files(site):
+    """The owner has started a service with -f, whose settings a plain `up` would drop."""
+    site.host.write(str(site.home / "project/extra.yml"), "services: {backend: {environment: {EXTRA: kept}}}")
+    site.project("-f", "compose.yml", "-f", "extra.yml", "up", "-d", "backend")
+    assert re.search("(?s)PROJECT_DIRECTORY.*COMPOSE_FILE=.*extra.yml.*status 2$", site.type("sudo ./prepare || echo status $?"))
+    site.project("up", "-d", "backend")
+
+
 def prepare_projects(world):
-    prepare, only_on_premise, apply = blocks_of("2. Prepare your project")
+    prepare, only_on_premise, reach_replica, apply = blocks_of("2. Prepare your project")
     leader = world.on_premise
     for site in world.sites:
-        print(site.type(prepare))
+        site.type(prepare)
+        print(site.type(prepare))  # The manual allows a second run.
+        assert site.host.run("systemctl", "is-enabled", f"sentinel-address@{site.address}") == "enabled"
     leader.type(only_on_premise)
     until("the replica streams", lambda: re.search("postgres-replica.*:5442.*streaming", leader.members()), 120, pause=2)
+    leader.type(reach_replica)
     (rows_before,), = leader.sql("select count(*) from beats")
     leader.type(apply)
     until("the standbys stream", world.standbys_stream, 300, pause=2)
@@ -89,6 +101,7 @@ def start(world):
 def install(world):
     began = time.monotonic()
     refuses_wrong_values(world.cloud)
+    refuses_other_files(world.on_premise)
     prepare_projects(world)
     for site in world.sites:
         # As the manual says, the owner repeats the check. HAProxy may still be finding the members.

@@ -6,6 +6,6 @@ services:
     build: {context: ., dockerfile: Containerfile}
     pull_policy: never
     network_mode: host
-    env_file: ../.env
+    env_file: ${VALUES:-../.env}
     entrypoint: [/suite/packaging/compose/setup/run]
     volumes: ["../../..:/suite:ro", "/:/host:ro"]

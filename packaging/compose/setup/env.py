@@ -3,6 +3,7 @@ import dataclasses
 import os
 import pathlib
 import re
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 import yaml  # type: ignore[import]
@@ -13,8 +14,10 @@ SITE_ADDRESSES = {"on-premise": "ON_PREMISE_ADDRESS", "cloud": "CLOUD_ADDRESS"}
 SWITCHES = {"postgres-ha": "PATRONI_SCOPE", "redis-sentinel": "REDIS_SENTINEL", "pihole": "PIHOLE_1",
             "backup-status": "BACKUP_DIRECTORY", "site-probe": "PUBLIC_URL"}
 PROMETHEUS_PORT = 10060
-ASSIGNMENT = re.compile(r"\s*(?:export\s+)?(\w+)\s*[=:]\s*(.*)")
+ASSIGNMENT = re.compile(r"\s*(?:export\s+)?([\w.-]+)\s*[=:]\s*(.*)")
 VARIABLE = re.compile(r"\$\{(\??)(\w+)\}")
+
+Mistakes = Iterator[tuple[str, str]]  # Each is the name of a variable, and a text.
 
 
 class Refusal(Exception):
@@ -23,7 +26,7 @@ class Refusal(Exception):
 
 class Line(NamedTuple):
     number: int
-    name: str
+    name: str  # It is empty if the line is no assignment.
     text: str  # The value as it is written, with quotes and comment.
 
 
@@ -38,6 +41,10 @@ class Env:
     def has_line(self, name: str) -> bool:
         return any(line.name == name for line in self.lines)
 
+    def is_older(self) -> bool:
+        """Whether the file was written for version 0.4.0, whose users have changed their project by hand."""
+        return self.has_line("LISTEN_ADDRESS") and not self.has_line("PROJECT_DIRECTORY")
+
     def message(self, name: str, text: str) -> str:
         """A message that begins with the line of that variable. It has no value, which could be a secret."""
         numbers = [line.number for line in self.lines if line.name == name]
@@ -46,13 +53,12 @@ class Env:
 
 def read_env() -> Env:
     text = (EXAMPLE / ".env").read_text(encoding="utf-8-sig", errors="replace")
-    lines = [Line(number, found[1], found[2].rstrip()) for number, line in enumerate(text.split("\n"), 1)
-             if (found := ASSIGNMENT.match(line))]
+    lines = [Line(number, found[1], found[2].rstrip()) if (found := ASSIGNMENT.match(line)) else Line(number, "", line)
+             for number, line in enumerate(text.split("\n"), 1) if line.strip() and not line.lstrip().startswith("#")]
     given = dict(os.environ)
     address = given.get(SITE_ADDRESSES.get(given.get("SITE", ""), ""), "")
     prometheus = "http://prometheus:9090" if given.get("PROMETHEUS_DIRECTORY") else f"http://{address}:{PROMETHEUS_PORT}"
-    defaults = {"LISTEN_ADDRESS": address, "PROMETHEUS_FILE": "prometheus.yml", "PROMETHEUS_URL": prometheus,
-                "BACKUP_USER": "961"}
+    defaults = {"LISTEN_ADDRESS": address, "PROMETHEUS_FILE": "prometheus.yml", "PROMETHEUS_URL": prometheus}
     values = {"HAPROXY_STATS_PORT": "7000"} | given | {name: value for name, value in defaults.items() if not given.get(name)}
     return Env(values, lines)
 

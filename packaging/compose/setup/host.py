@@ -5,8 +5,8 @@ import re
 import socket
 import stat
 
-from env import SITE_ADDRESSES, Env
-from values import ADDRESS, HOST_ADDRESSES, PIHOLES, Mistakes, host_of
+from env import SITE_ADDRESSES, Env, Mistakes
+from values import ADDRESS, HOST_ADDRESSES, PIHOLES, host_of
 
 ROOT = pathlib.Path(os.environ.get("SETUP_HOST", "/host"))
 DUMPS = "*.sql.gz"
@@ -65,20 +65,28 @@ def _backups(env: Env) -> Mistakes:
     if below:
         subfolder = pathlib.PurePath(env["BACKUP_DIRECTORY"], below[-1].parent.relative_to(folder))
         yield "BACKUP_DIRECTORY", f"has no dumps, but its subfolder has; write BACKUP_DIRECTORY={subfolder}"
-    # Without this line the exporter runs as user 961, whom an ACL may admit.
-    if env.has_line("BACKUP_USER"):
-        for path in [path for path in (*dumps[-1:], folder) if not _may_read(path, int(env["BACKUP_USER"]))][:1]:
-            yield "BACKUP_USER", f"may not read {path.name}; write BACKUP_USER={path.stat().st_uid}"
+    # Without this variable the exporter runs as user 961, whom an ACL may admit.
+    if not env["BACKUP_USER"].isdecimal():
+        return
+    user = int(env["BACKUP_USER"])
+    for dump in dumps[-1:]:
+        # On-premise, that user's backup job also has to write its reports.
+        if user != dump.stat().st_uid and (env["SITE"] == "on-premise" or not _may_read(dump, user)):
+            yield "BACKUP_USER", f"does not own {dump.name}; write BACKUP_USER={dump.stat().st_uid}"
+            return
+    if not _may_read(folder, user):
+        yield "BACKUP_USER", f"may not list the folder of the dumps; run: sudo chown {user} {env['BACKUP_DIRECTORY']}"
 
 
 def _folders(env: Env) -> Mistakes:
-    names = [name for name in ("PROJECT_DIRECTORY", "BACKUP_DIRECTORY", "PROMETHEUS_DIRECTORY") if env[name]]
-    missing = [name for name in names if not on_host(env[name]).is_dir()]
-    yield from ((name, f"this host has no folder {env[name]}") for name in missing)
-    if env["BACKUP_DIRECTORY"] and "BACKUP_DIRECTORY" not in missing:
-        yield from _backups(env)
-    if env["PROMETHEUS_DIRECTORY"] and "PROMETHEUS_DIRECTORY" not in missing:
-        yield from missing_prometheus_file(on_host(env["PROMETHEUS_DIRECTORY"]), env)
+    # Only a file of version 0.4.0 can have a relative path, which Compose resolves.
+    for name in [name for name in ("PROJECT_DIRECTORY", "BACKUP_DIRECTORY", "PROMETHEUS_DIRECTORY") if env[name].startswith("/")]:
+        if not on_host(env[name]).is_dir():
+            yield name, f"this host has no folder {env[name]}"
+        elif name == "BACKUP_DIRECTORY":
+            yield from _backups(env)
+        elif name == "PROMETHEUS_DIRECTORY":
+            yield from missing_prometheus_file(on_host(env[name]), env)
 
 
 def missing_prometheus_file(folder: pathlib.Path, env: Env) -> Mistakes:

@@ -11,7 +11,6 @@ from env import PROMETHEUS_PORT, Env, Refusal
 
 REQUEST_SECONDS = 5
 WAIT_SECONDS = 60
-RECEIVERS = 2
 
 
 def _request(url: str, body: Optional[object] = None) -> str:
@@ -68,10 +67,14 @@ def _undelivered(env: Env) -> str:
         "labels": {"alertname": "TestNotification", "site": env["SITE"], "sent": f"{now:%F %T} UTC"},
         "annotations": {"summary": f"This is a test from {env['SITE']}. Nothing has failed."},
         "endsAt": (now + datetime.timedelta(seconds=WAIT_SECONDS)).isoformat()}])
+    alerts = json.loads(_request(f"{alertmanager}/api/v2/alerts?filter=alertname%3DTestNotification"))
+    receivers = {receiver["name"] for alert in alerts for receiver in alert["receivers"]}
+    if len(receivers) < 2:
+        return "config/alertmanager.yml lacks the two routes of TestNotification. Take them from the example's own file."
 
     def problem_of() -> str:
         succeeded_now, failed_now = _requests(alertmanager)
-        if failed_now == failed and succeeded_now >= succeeded + RECEIVERS:
+        if failed_now == failed and succeeded_now >= succeeded + len(receivers):
             return ""
         lines = "\n".join(env.message(name, "check this URL") for name in ("PAGE_URL", "TICKET_URL"))
         return f"The test did not reach both receivers. `docker compose logs alertmanager` says why.\n{lines}"

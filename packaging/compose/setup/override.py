@@ -4,21 +4,13 @@ import pathlib
 import re
 import socket
 import sys
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import yaml  # type: ignore[import]
 
 from env import Env, Refusal, read_template
 from host import on_host
-
-# A later run finds its own file by this line, so its wording must not change.
-MARK = "# packaging/compose/prepare of the Sentinel exporters wrote this file, and replaces it at its next run.\n"
-# Compose loads only one file of each list, and prefers the first.
-BASE_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
-AUTOMATIC_NAMES = ["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"]
-LISTED_NAME = "compose.sentinel.yml"
-
-Json = dict[str, Any]
+from project import MARK, Json, file_of, is_ours, label, override_name, own_containers
 
 
 class Port(NamedTuple):
@@ -27,45 +19,17 @@ class Port(NamedTuple):
     target: int
 
 
-def _note(text: str) -> None:
-    print(f"Note: {text}", file=sys.stderr)
+def _warn(text: str) -> None:
+    print(f"Warning: {text}", file=sys.stderr)
 
 
-def _is_ours(path: pathlib.Path) -> bool:
-    return path.is_file() and path.read_text(errors="replace").startswith(MARK)
-
-
-def _files_in_use(folder: pathlib.Path) -> tuple[list[str], bool]:
-    """Returns the project's Compose files, and whether its own .env lists them."""
-    settings = (folder / ".env").read_text(errors="replace") if (folder / ".env").is_file() else ""
-    if listed := re.findall(r"""(?m)^\s*(?:export\s+)?COMPOSE_FILE\s*=\s*['"]?([^'"#\r\n]+)""", settings):
-        return listed[-1].strip().split(":"), True
-    present = [[name for name in names if (folder / name).exists()] for names in (BASE_NAMES, AUTOMATIC_NAMES)]
-    return [names[0] for names in present if names], False
-
-
-def override_name(env: Env) -> str:
-    """The name that Compose loads by itself, unless that would replace or hide a file of the user's."""
-    folder = on_host(env["PROJECT_DIRECTORY"])
-    is_taken = any((folder / name).exists() and not _is_ours(folder / name) for name in AUTOMATIC_NAMES)
-    files, is_listed = _files_in_use(folder)
-    if not is_taken and (not is_listed or AUTOMATIC_NAMES[0] in files):
-        return AUTOMATIC_NAMES[0]
-    if (folder / LISTED_NAME).exists() and not _is_ours(folder / LISTED_NAME):
-        raise Refusal(f"{env['PROJECT_DIRECTORY']}/{LISTED_NAME} is in the way; give it another name")
-    return LISTED_NAME
-
-
-def note_how_to_load(env: Env, name: str) -> None:
-    files, _ = _files_in_use(on_host(env["PROJECT_DIRECTORY"]))
-    if name == LISTED_NAME and not any(pathlib.PurePath(file).name == name for file in files):
-        _note(f"Your project has an override or a list of files already. Before its next `up`, write this line into "
-              f"{env['PROJECT_DIRECTORY']}/.env:\n    COMPOSE_FILE={':'.join([*files, name])}")
+def _refusal(text: str) -> Refusal:
+    return Refusal(f"config/override.yml: {text}\nNothing was changed.")
 
 
 def _port(text: str) -> Port:
     if not (found := re.fullmatch(r"([\d.]+):(\d+):(\d+)", str(text))):
-        raise Refusal(f"config/override.yml: write the port {text} as ADDRESS:PORT:PORT")
+        raise _refusal(f"write the port {text} as ADDRESS:PORT:PORT")
     return Port(found[1], int(found[2]), int(found[3]))
 
 
@@ -94,42 +58,70 @@ def _is_needed(name: str, port: Port, own: dict[str, set[Port]], earlier: set[Po
     was_ours = any(one[:2] == port[:2] for one in earlier)
     if clashes or (not was_ours and _is_in_use(port)):
         user = f"your service {clashes[0][0]}" if clashes else "another program"
-        raise Refusal(f"config/override.yml: {name} cannot publish {port.address}:{port.published}, because {user} uses that port. "
-                      "Choose another one there, and in the exporter's file beside it.")
+        raise _refusal(f"{name} cannot publish {port.address}:{port.published}, because {user} uses that port. "
+                       "Choose another one there, and in the exporter's file beside it.")
     return True
 
 
-def _mounts_in_the_way(name: str, service: Json, volumes: list[str]) -> list[str]:
-    """Docker cannot create a mount point within a read-only folder, so the override makes that folder writable."""
+def _why_no_ports(service: Json, project: Json) -> str:
+    if "network_mode" in service and service["network_mode"] != "bridge":
+        return "it has a network_mode"
+    if max(service.get("scale", 1), service.get("deploy", {}).get("replicas", 1)) > 1:
+        return "it has several replicas"
+    networks = [project.get("networks", {}).get(name, {}) for name in service.get("networks", [])]
+    return "all its networks are internal" if networks and all(network.get("internal") for network in networks) else ""
+
+
+def _mounts_in_the_way(name: str, service: Json, volumes: list[str], earlier: list[str]) -> list[str]:
+    """Docker cannot create a mount point within a read-only mount, so the override makes that one writable."""
     targets = [pathlib.PurePath(volume.split(":")[1]) for volume in volumes]
-    folders = [mount for mount in service.get("volumes", []) if mount.get("type") == "bind" and mount.get("read_only") and any(
-        target.is_relative_to(mount["target"]) and not on_host(f"{mount['source']}/{target.relative_to(mount['target'])}").exists()
-        for target in targets if str(target) != mount["target"])]
-    for mount in folders:
-        _note(f"{name} gets {mount['source']} writable, so that Docker can create empty files there as mount points.")
-    return [f"{mount['source']}:{mount['target']}" for mount in folders]
+    writable = []
+    for mount in service.get("volumes", []):
+        text = f"{mount.get('source')}:{mount['target']}"
+        inside = [target.relative_to(mount["target"]) for target in targets if pathlib.PurePath(mount["target"]) in target.parents]
+        has_points = mount["type"] == "bind" and all(on_host(f"{mount['source']}/{path}").exists() for path in inside)
+        if inside and (text in earlier or (mount.get("read_only") and not has_points)):
+            _warn(f"{name} gets {mount['source']} writable, so that Docker can create empty files there as mount points.")
+            writable.append(text)
+    return writable
 
 
-def _earlier_ports(env: Env) -> dict[str, set[Port]]:
-    path = on_host(env["PROJECT_DIRECTORY"]) / override_name(env)
-    services = yaml.safe_load(path.read_text())["services"] if _is_ours(path) else {}
-    return {name: set(map(_port, service.get("ports", []))) for name, service in services.items()}
+def _check_data(name: str, volume: str, containers: list[Json]) -> None:
+    """A recreated container keeps its volumes, including those that its image declares, and loses all other files."""
+    if any(label(one, "service") == name and not any(mount["RW"] for mount in one["Mounts"]) for one in containers):
+        text = f"{name} has no writable volume, so it loses its data when the next `up` recreates it."
+        if volume == "required":
+            raise _refusal(text + " Move its data to a volume first.")
+        _warn(text)
 
 
-def override_text(env: Env, project: Json) -> str:
-    """`project` is the user's project as Compose has read it, which includes the override of an earlier run."""
+def _earlier_override(env: Env) -> dict[str, Json]:
+    path = file_of(env, override_name(env))
+    return dict(yaml.safe_load(path.read_text().replace("$$", "$"))["services"]) if is_ours(path) else {}
+
+
+def override_text(env: Env, project: Json, running: list[Json]) -> str:
+    """`project` is as Compose has read it, with the override of an earlier run. `running` is from `docker inspect`."""
+    containers = own_containers(env, project, running)
     services = project["services"]
-    earlier = _earlier_ports(env)
-    own = {name: _published(service) - earlier.get(name, set()) for name, service in services.items()}
+    earlier = _earlier_override(env)
+    earlier_ports = {name: set(map(_port, service.get("ports", []))) for name, service in earlier.items()}
+    own_ports = {name: _published(service) - earlier_ports.get(name, set()) for name, service in services.items()}
     fitted = {}
     for name, wanted in read_template("override.yml", env)["services"].items():
         if name not in services:
-            _note(f"Your project has no service {name}. If it has another name, correct config/override.yml, and run this again.")
+            print(f"Your project has no service {name}. If it has another name, correct config/override.yml, and run this again.",
+                  file=sys.stderr)
             continue
-        ports = [text for text in wanted.get("ports", []) if _is_needed(name, _port(text), own, set().union(*earlier.values()))]
+        if volume := wanted.pop("volume", ""):
+            _check_data(name, volume, containers)
+        ports = [text for text in wanted.get("ports", []) if _is_needed(name, _port(text), own_ports, set().union(*earlier_ports.values()))]
+        if ports and (reason := _why_no_ports(services[name], project)):
+            raise _refusal(f"{name} cannot publish a port, because {reason}. Change that in your project, or delete the service "
+                           "here and give the exporter another address for it.")
         volumes = wanted.get("volumes", [])
-        changes = wanted | {"ports": ports, "volumes": _mounts_in_the_way(name, services[name], volumes) + volumes}
-        if changes := {key: value for key, value in changes.items() if value}:
+        volumes = _mounts_in_the_way(name, services[name], volumes, earlier.get(name, {}).get("volumes", [])) + volumes
+        if changes := {key: value for key, value in (wanted | {"ports": ports, "volumes": volumes}).items() if value}:
             fitted[name] = changes
     # Compose would read a $ in a path as a variable.
     return MARK + yaml.safe_dump({"services": fitted}, sort_keys=False, width=1000).replace("$", "$$")

@@ -8,4 +8,5 @@ setup() {
 }
 value() { setup value "$1" </dev/null; }
 
+VALUES=/dev/null setup syntax </dev/null
 setup validate </dev/null

@@ -1,22 +1,18 @@
-"""Finds the mistakes in .env that the file alone shows. Each is the name of a variable and a text."""
+"""Finds the mistakes in .env's values that show without a look at the host."""
 import difflib
 import ipaddress
 import re
-from collections.abc import Iterator
 
-from env import EXAMPLE, SITE_ADDRESSES, SWITCHES, Env
-
-Mistakes = Iterator[tuple[str, str]]
+from env import EXAMPLE, SITE_ADDRESSES, SWITCHES, Env, Mistakes
+from syntax import misread_lines
 
 _BYTE = r"(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)"
 ADDRESS = rf"{_BYTE}(\.{_BYTE}){{3}}"
-HOST = rf"({ADDRESS}|[\w.-]*[A-Za-z][\w.-]*)"
+HOST = rf"({ADDRESS}|(?!\d+\.\d+\.\w+\.\w+($|[:/]))[\w.-]*[A-Za-z][\w.-]*)"  # 192.168.1.1O is a typing error, and no name.
 PORT = r"([1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])"
 SERVER = rf"https?://({HOST}|\[[0-9a-fA-F:]+\])(:{PORT})?"
 URL = r"""https?://[^\s/"\\][^\s"\\]*"""
 PIHOLES = ("PIHOLE_1", "PIHOLE_2", "PIHOLE_3")
-SECRETS = ("POSTGRES_EXPORTER_PASSWORD", "REDIS_PASSWORD", "SENTINEL_PASSWORD", "PIHOLE_PASSWORD", "S3_ACCESS_KEY", "S3_SECRET_KEY",
-           "PAGE_URL", "TICKET_URL")
 
 # The variables that have a form, its pattern, and its description.
 FORMS = [
@@ -57,6 +53,7 @@ NEEDS = {
     "S3_SECRET_KEY": ["S3_ACCESS_KEY"],
     "S3_BUCKET": ["BACKUP_DIRECTORY"],
     "PUBLIC_URL": ["ON_PREMISE_PUBLIC_ADDRESS", "PUBLIC_RESOLVER"],
+    "ON_PREMISE_PUBLIC_ADDRESS": ["PUBLIC_URL"],
     "CLOUD_PUBLIC_ADDRESS": ["CLOUD_ADDRESS"],
 }
 # No two of these may be equal, except for those of one host.
@@ -89,6 +86,8 @@ def _missing_values(env: Env) -> Mistakes:
         yield "CLOUD_PUBLIC_ADDRESS", "needs a value, because PUBLIC_URL and CLOUD_ADDRESS have one"
     if env["S3_BUCKET"] and not env["S3_URL"] and not env["S3_REGION"]:
         yield "S3_BUCKET", "needs S3_URL, or S3_REGION for a bucket at AWS"
+    if env["S3_SITE"] == "cloud" and not env["CLOUD_ADDRESS"]:
+        yield "S3_SITE", "needs CLOUD_ADDRESS"
     if env.has_line("PROMETHEUS_FILE") and not env["PROMETHEUS_DIRECTORY"]:
         yield "PROMETHEUS_FILE", "needs PROMETHEUS_DIRECTORY"
     if not any(env[switch] for switch in SWITCHES.values()):
@@ -122,23 +121,6 @@ def _contradictions(env: Env) -> Mistakes:
         yield "S3_URL", "needs S3_SITE, which says where the bucket is: on-premise, cloud, or s3 for a provider"
 
 
-def _misread_lines(env: Env) -> Mistakes:
-    """Compose reads these lines without an error, but not as they were meant."""
-    first: dict[str, int] = {}
-    for line in env.lines:
-        if first.setdefault(line.name, line.number) != line.number:
-            yield line.name, f"is already set on line {first[line.name]}"
-        if line.text.startswith("'"):
-            continue
-        unknown = [name for name in re.findall(r"\$\{(\w+)\}", line.text) if name not in first]
-        if line.name in SECRETS and (unknown or re.search(r"\$\w", line.text.replace("$$", ""))):
-            yield line.name, "Compose takes the $ for the start of a variable; put the value in single quotes"
-        elif unknown and not re.search(r"\$\{\w+:?[-+]", line.text):
-            yield line.name, f"uses {unknown[0]}, which no earlier line sets"
-        elif line.name in SECRETS and re.match(r'[^"].*\s#\S', line.text):
-            yield line.name, "Compose takes the # for the start of a comment; put the value in single quotes"
-
-
 def _known_names(env: Env) -> set[str]:
     """The user may add variables for the files in config/."""
     files = [EXAMPLE / "services.yml", *EXAMPLE.glob("config/*.yml"), *EXAMPLE.glob("*.override.y*ml")]
@@ -148,7 +130,7 @@ def _known_names(env: Env) -> set[str]:
 
 def unread_names(env: Env) -> list[str]:
     known = _known_names(env)
-    return [line.name for line in env.lines if line.name not in known and not line.name.startswith("COMPOSE_")]
+    return [line.name for line in env.lines if line.name and line.name not in known and not line.name.startswith("COMPOSE_")]
 
 
 def _misspellings(env: Env) -> Mistakes:
@@ -159,5 +141,5 @@ def _misspellings(env: Env) -> Mistakes:
 
 
 def wrong_values(env: Env) -> Mistakes:
-    for find in (_wrong_forms, _missing_values, _contradictions, _misread_lines, _misspellings):
+    for find in (_wrong_forms, _missing_values, _contradictions, misread_lines, _misspellings):
         yield from find(env)
