@@ -135,6 +135,8 @@ checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups ex
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
   tests/exporters/postgres-ha/trace_test
   COMMAND ${tests}/exporters/postgres-ha/trace_test $<TARGET_FILE:postgres-ha-exporter>)
+checks(postgres-ha_wait_events servers exporters/postgres-ha/eyes/activity.cc tests/exporters/postgres-ha/wait_events_test
+  COMMAND ${tests}/exporters/postgres-ha/wait_events_test $<TARGET_FILE:postgres-ha-exporter>)
 checks(postgres-ha_drop_in servers exporters/postgres-ha/probe exporters/postgres-ha/usual_exporter.cc
   tests/exporters/postgres-ha/drop_in_test COMMAND ${tests}/exporters/postgres-ha/drop_in_test ${PROJECT_BINARY_DIR})
 checks(postgres-ha_cost servers exporters/postgres-ha/eyes tests/exporters/postgres-ha/cost_test

@@ -13,8 +13,9 @@ constexpr Statement kActivitySummary = {
     "   - current_setting('superuser_reserved_connections')::int"
     "   - coalesce(current_setting('reserved_connections', true)::int, 0),"
     " (select pid from pg_catalog.pg_stat_get_wal_receiver()) is not null,"
-    " bool_or(backend_type = 'startup' and"
-    "   (wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%')),"
+    // PostgreSQL 19 calls the wait for a pin BufferCleanup. The other events of its type Buffer are brief page locks.
+    " bool_or(backend_type = 'startup' and (wait_event_type = 'Lock'"
+    "   or wait_event in ('BufferPin', 'BufferCleanup') or wait_event like 'RecoveryConflict%')),"
     " count(distinct usesysid) filter (where backend_type = 'client backend') > 1,"
     // A logical subscriber has a database, and pg_receivewal replays nothing. Without pg_monitor, the state is null.
     " (select string_agg(concat_ws(' ', coalesce(w.flush_lsn - '0/0'::pg_lsn, -1),"
