@@ -23,7 +23,7 @@ class Series(NamedTuple):
     service: str = "postgres"
 
 
-STILL_FIRES = "PostgresOftenDown (orders) still fires: follow the runbook PostgresOftenDown"
+STILL_FIRES = "PostgresOftenDown (orders) still fires. Follow the runbook PostgresOftenDown"
 ALL_CLEAR = ("nothing that needs action", "no record of an alert", "fail again and again", "is a note")
 ALL = (
     Series("apart", 300, 100, 2 * HOUR, "PostgresOftenDown", "P0",

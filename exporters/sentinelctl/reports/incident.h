@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,17 +27,27 @@ struct LostSite {
   bool ongoing = false;
 };
 
+// The parts of a service that it depends on since the incident.
+struct Weakness {
+  std::string service;  // As ServiceName() returns it.
+  std::vector<std::string> parts;
+  bool has_manual_failover = false;
+};
+
 // Times are Unix seconds.
 struct Incident {
-  std::vector<Outage> outages = {};               // In the order of their start.
-  std::vector<Alert> alerts = {};                 // Those that began to fire during the incident.
-  std::vector<Alert> pages = {};                  // The alerts that make up an incident without an outage or loss.
-  std::vector<Outage> earlier = {};               // Outages that had begun before and still lasted.
-  std::vector<std::string> unaffected = {};       // Services that were up throughout.
-  std::vector<TimelineEntry> dns_events = {};     // When the public name and its resolvers followed.
-  std::vector<std::string> backups = {};          // For an incident about backups: whether each one was restorable.
-  std::vector<std::string> remaining_risks = {};  // What is down again, or would be after one more failure.
-  std::string runbooks_url = {};                  // From alerts/links.yml. Empty if there is none.
+  std::vector<Outage> outages = {};            // In the order of their start.
+  std::vector<Alert> alerts = {};              // Those that began to fire during the incident.
+  std::vector<Alert> pages = {};               // The alerts that make up an incident without an outage or loss.
+  std::vector<Outage> earlier = {};            // Outages that had begun before and still lasted.
+  std::vector<std::string> unaffected = {};    // Services that were up throughout.
+  std::vector<TimelineEntry> dns_events = {};  // When the public name and its resolvers followed.
+  std::vector<std::string> backups = {};       // For an incident about backups: whether each one was restorable.
+  std::set<std::string> down_again = {};       // Services that had recovered.
+  std::vector<Weakness> weaknesses = {};
+  // The scope and name of each server that is active, or follows the active server, at the time of the report.
+  std::set<std::pair<std::string, std::string>> in_service = {};
+  std::string runbooks_url = {};  // From alerts/links.yml. Empty if there is none.
   std::string dashboards_url = {};
   double reported = 0;           // The time of this report.
   bool monitored_now = true;     // Whether Prometheus has current data from any exporter.

@@ -196,28 +196,67 @@ absl::Status AddDnsEvents(const Prometheus& prometheus, Incident& incident) {
   return absl::OkStatus();
 }
 
-absl::Status AddRemainingRisks(const Prometheus& prometheus, Incident& incident) {
-  const auto down = prometheus.At(incident.reported, "max by (service, exported_service, scope) (ha_service_up) == 0");
-  if (!down.ok()) return down.status();
-  const auto fatal = prometheus.At(
-      incident.reported,
-      R"(max by (service, exported_service, scope, gone, after) (ha_without{by="part",after=~"by_hand|down"}) == 1)");
-  if (!fatal.ok()) return fatal.status();
+std::set<std::string> RecoveredServices(const Incident& incident) {
   std::set<std::string> recovered;
   for (const Outage& outage : incident.outages) recovered.insert(outage.Name());
   for (const Outage& outage : incident.outages)
     if (outage.ongoing) recovered.erase(outage.Name());
+  return recovered;
+}
+
+absl::Status AddStateNow(const Prometheus& prometheus, Incident& incident) {
+  const auto down = prometheus.At(incident.reported, "max by (service, exported_service, scope) (ha_service_up) == 0");
+  if (!down.ok()) return down.status();
+  const std::set<std::string> recovered = RecoveredServices(incident);
   for (const Series& series : *down)
     if (const std::string name = ServiceName(series.Label("service"), series.Label("scope")); recovered.contains(name))
-      incident.remaining_risks.push_back(name + " is down again");
-  for (const Series& series : *fatal)
-    if (const std::string name = ServiceName(series.Label("service"), series.Label("scope")); recovered.contains(name))
-      incident.remaining_risks.push_back(
-          "If " + series.Label("gone") + " failed now, " + name +
-          (series.Label("after") == "down" ? " would be down" : " would need a manual failover"));
+      incident.down_again.insert(name);
   const auto scraped = prometheus.At(incident.reported, kAnyExporterQuery);
   if (scraped.ok()) incident.monitored_now = !scraped->empty();
   return scraped.status();
+}
+
+// By service, and by whether a manual failover would end the outage.
+using FatalParts = std::map<std::pair<std::string, bool>, std::vector<std::string>>;
+
+absl::StatusOr<FatalParts> FatalPartsAt(const Prometheus& prometheus, double time) {
+  const auto fatal = prometheus.At(
+      time,
+      R"(max by (service, exported_service, scope, gone, after) (ha_without{by="part",after=~"by_hand|down"}) == 1)");
+  if (!fatal.ok()) return fatal.status();
+  FatalParts parts;
+  for (const Series& series : *fatal) {
+    const std::string name = ServiceName(series.Label("service"), series.Label("scope"));
+    parts[{name, series.Label("after") == "by_hand"}].push_back(series.Label("gone"));
+  }
+  return parts;
+}
+
+// A single server was a risk before the incident, too. The parts are counted, because a failover changes their names.
+absl::Status AddWeaknesses(const Prometheus& prometheus, Incident& incident) {
+  auto before = FatalPartsAt(prometheus, incident.Begin() - 30);
+  if (!before.ok()) return before.status();
+  const auto now = FatalPartsAt(prometheus, incident.reported);
+  if (!now.ok()) return now.status();
+  const std::set<std::string> recovered = RecoveredServices(incident);
+  for (const auto& [key, parts] : *now)
+    if (recovered.contains(key.first) && parts.size() > (*before)[key].size())
+      incident.weaknesses.push_back({.service = key.first, .parts = parts, .has_manual_failover = key.second});
+  return absl::OkStatus();
+}
+
+absl::Status AddServersInService(const Prometheus& prometheus, Incident& incident) {
+  const std::pair<const char*, const char*> queries[] = {
+      {"holder", "ha_active == 1"},
+      {"node", "redis_sentinel_replication_link_up == 1"},
+      {"member", R"(postgres_ha_member_diverged == 0 and on (job, instance, pg_cluster, member) )"
+                 R"(postgres_ha_member_state{state="standby"} == 1)"}};
+  for (const auto& [label, query] : queries) {
+    const auto servers = prometheus.At(incident.reported, query);
+    if (!servers.ok()) return servers.status();
+    for (const Series& series : *servers) incident.in_service.emplace(SubjectIn(series.labels), series.Label(label));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status AddLinks(const Prometheus& prometheus, Incident& incident) {
@@ -233,7 +272,7 @@ absl::Status AddLinks(const Prometheus& prometheus, Incident& incident) {
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident) {
   if (const absl::Status status = AddAlerts(prometheus, all, incident); !status.ok()) return status;
   for (const auto add : {AddRepetition, MarkOutdatedPromotions, AddCauses, AddLostSite, AddUnaffected, AddDnsEvents,
-                         AddBackups, AddRemainingRisks, AddLinks})
+                         AddBackups, AddStateNow, AddWeaknesses, AddServersInService, AddLinks})
     if (const absl::Status status = add(prometheus, incident); !status.ok()) return status;
   return absl::OkStatus();
 }

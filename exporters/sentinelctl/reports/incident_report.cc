@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -12,6 +13,24 @@ namespace sentinelctl {
 namespace {
 
 constexpr double kShortestPhaseSeconds = 0.05;  // A shorter remainder of a phase is measurement noise.
+// An alert keeps firing for two minutes. One that lasts much longer than its outage has another reason.
+constexpr double kLongestLingeringSeconds = 240;
+
+// Each alert on an outage, with the service whose outage it reports.
+const std::set<std::pair<std::string_view, std::string_view>> kOutageAlerts = {
+    {"PiholeDown", "dns"},
+    {"PiholesDown", "dns"},
+    {"PiholesDown", "dns_route"},
+    {"PostgresClientsBlocked", "postgres_clients"},
+    {"PostgresNoLeader", "postgres"},
+    {"PostgresReadRouteDown", "postgres_ro"},
+    {"PostgresWriteRouteDown", "postgres_rw"},
+    {"PostgresWriteRouteReadOnly", "postgres_rw"},
+    {"RedisNoMaster", "redis"},
+    {"RedisWriteRouteDown", "redis_rw"},
+    {"SiteDown", "site"},
+    {"SiteUnreachable", "site"},
+    {"SitesDown", "site"}};
 
 using TableRows = std::vector<std::vector<Line>>;
 
@@ -54,8 +73,22 @@ std::string AlertTextWithoutFindings(const Alert& alert) {
   return text.substr(0, text.find(kBeforeFindings));
 }
 
+// Whether the alert only keeps firing after the end of the outage that it reports.
+bool OutlastsOutage(const Alert& alert, const Incident& incident) {
+  std::optional<double> end;
+  for (const Outage& outage : incident.outages) {
+    const bool is_its_outage = kOutageAlerts.contains({alert.name, outage.service}) && outage.was_down &&
+                               (alert.subject.empty() || alert.subject == outage.scope);
+    if (!is_its_outage) continue;
+    if (outage.ongoing || incident.down_again.contains(outage.Name())) return false;
+    end = std::max(end.value_or(0), outage.end);
+  }
+  return end && incident.reported < *end + kLongestLingeringSeconds;
+}
+
 bool NeedsAction(const Alert& alert, const Incident& incident) {
-  return alert.ongoing && !ReportsPastEvent(alert) && !alert.outlasts_cause && !IsDetailOfSite(alert, incident);
+  const bool is_over = ReportsPastEvent(alert) || alert.outlasts_cause || OutlastsOutage(alert, incident);
+  return alert.ongoing && !is_over && !IsDetailOfSite(alert, incident);
 }
 
 std::string PeriodText(double begin, double end, bool ongoing) {
@@ -215,15 +248,29 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
   return lines;
 }
 
-// Advises on the writes that only the old active server received. Returns "" if there are none.
-std::string LostWritesAdvice(const Outage& outage) {
-  const Change& change = outage.change;
-  const bool nothing_lost = change.lost && change.lost->high_seconds == 0;
-  if (!MayHaveLostWrites(outage) || nothing_lost || change.from == change.to || change.from.empty()) return "";
-  if (DemotionSeconds(change))
-    return change.from + " now replicates from " + change.to +
-           " and has discarded the lost writes. Repeat those that matter.";
-  return "Some writes may exist only on " + change.from + ". Recover them before it is rebuilt.";
+// Advises on the writes that only a formerly active server received.
+std::vector<Line> LostWritesSteps(const Incident& incident) {
+  std::set<std::string> keeping;
+  std::set<std::string> discarded;
+  for (const Outage& outage : incident.outages) {
+    const Change& change = outage.change;
+    const bool nothing_lost = change.lost && change.lost->high_seconds == 0;
+    if (!MayHaveLostWrites(outage) || nothing_lost || change.from == change.to || change.from.empty()) continue;
+    const bool was_demoted = DemotionSeconds(change).has_value();
+    const bool is_loss_proven = change.lost && (change.lost->low_seconds > 0 || change.lost->low_bytes > 0);
+    if (!was_demoted && !incident.in_service.contains({outage.scope, change.from}))
+      keeping.insert(change.from);
+    else if (was_demoted || is_loss_proven)
+      discarded.insert(change.from);
+  }
+  std::vector<Line> steps;
+  if (!keeping.empty())
+    steps.push_back({"Some writes may exist only on " + Joined({keeping.begin(), keeping.end()}) +
+                     ". Recover them before " + (keeping.size() == 1 ? "it is" : "these are") + " rebuilt."});
+  if (!discarded.empty())
+    steps.push_back({Joined({discarded.begin(), discarded.end()}) + (discarded.size() == 1 ? " has" : " have") +
+                     " discarded the lost writes. Repeat those that matter."});
+  return steps;
 }
 
 Span RunbookLink(const Incident& incident, const std::string& prefix, const std::string& alert) {
@@ -244,35 +291,68 @@ std::vector<Line> SiteSteps(const Incident& incident) {
              " is off. Use its console, the provider or a person on site, and not the link."}};
   const auto has_new_leader = [](auto& outage) { return outage.service == "postgres" && !outage.change.to.empty(); };
   if (std::ranges::none_of(incident.outages, has_new_leader)) return {};
-  return {{"If site " + site +
-               " had a leader of its own, keep that and any failover manager there stopped, and so its whole project. ",
-           "Make that site a standby first: follow the ", RunbookLink(incident, "runbook ", "procedures/site-lost"),
-           "."}};
+  return {{"If site " + site + " had a leader of its own, keep that and any failover manager there stopped. ",
+           "Do not start its project. ", "Make that site a standby first: follow the ",
+           RunbookLink(incident, "runbook ", "procedures/site-lost"), "."}};
+}
+
+// Data that has vanished without a change of the active server is missing until the operator restores it or accepts
+// that.
+bool ReportsMissingData(const Alert& alert, const Incident& incident) {
+  const auto follows_change = [&](auto& outage) {
+    return outage.scope == alert.subject && outage.change.from != outage.change.to;
+  };
+  return alert.ongoing && (alert.name == "PostgresDataLost" || alert.name == "RedisDatasetReset") &&
+         std::ranges::none_of(incident.outages, follows_change);
+}
+
+// Returns one step for each runbook, the most urgent first.
+std::vector<Line> AlertSteps(const Incident& incident) {
+  std::vector<Alert> alerts = incident.pages;
+  alerts.insert(alerts.end(), incident.alerts.begin(), incident.alerts.end());
+  std::erase_if(alerts,
+                [&](auto& alert) { return !NeedsAction(alert, incident) && !ReportsMissingData(alert, incident); });
+  std::stable_sort(alerts.begin(), alerts.end(), [](auto& a, auto& b) { return a.priority < b.priority; });
+  std::vector<Line> steps;
+  std::set<std::string> runbooks;
+  for (const Alert& first : alerts) {
+    if (!runbooks.insert(first.name).second) continue;
+    std::string text;
+    std::set<std::string> faults;
+    for (const Alert& alert : alerts) {
+      // Findings or advice may follow the first clause. The timeline and the runbook have them.
+      const std::string summary = AlertText(alert);
+      const std::string fault = summary.substr(0, summary.find("; "));
+      if (alert.name == first.name && faults.insert(fault).second)
+        text += fault + UtcText(alert.begin, " (since %T UTC). ");
+    }
+    steps.push_back({text + "Follow the ", RunbookLink(incident, "runbook ", first.name), "."});
+  }
+  for (const Alert& alert : incident.repetition)
+    if (alert.ongoing && runbooks.insert(alert.name).second)
+      steps.push_back(
+          {AlertName(alert) + " still fires. Follow the ", RunbookLink(incident, "runbook ", alert.name), "."});
+  return steps;
+}
+
+std::string WeaknessAdvice(const Weakness& weakness) {
+  return "Restore the redundancy of " + weakness.service + ". If " + Join(weakness.parts, " or ") +
+         " failed now, it would " + (weakness.has_manual_failover ? "need a manual failover." : "be down.");
 }
 
 std::vector<Line> NextSteps(const Incident& incident) {
-  std::vector<Alert> alerts = incident.pages;
-  alerts.insert(alerts.end(), incident.alerts.begin(), incident.alerts.end());
-  std::stable_sort(alerts.begin(), alerts.end(), [](auto& a, auto& b) { return a.priority < b.priority; });
   std::vector<Line> steps = SiteSteps(incident);
-  std::set<std::string> listed;
-  for (const Alert& alert : alerts)
-    if (NeedsAction(alert, incident) && listed.insert(AlertTextWithoutFindings(alert)).second)
-      steps.push_back({AlertTextWithoutFindings(alert) + UtcText(alert.begin, " (since %T UTC): follow the "),
-                       RunbookLink(incident, "runbook ", alert.name), "."});
-  for (const Alert& alert : incident.repetition)
-    if (alert.ongoing)
-      steps.push_back(
-          {AlertName(alert) + " still fires: follow the ", RunbookLink(incident, "runbook ", alert.name), "."});
-  for (const Outage& outage : incident.outages)
-    if (const std::string advice = LostWritesAdvice(outage); !advice.empty()) steps.push_back({advice});
+  std::ranges::copy(AlertSteps(incident), std::back_inserter(steps));
+  std::ranges::copy(LostWritesSteps(incident), std::back_inserter(steps));
   if (const std::string down = OngoingText(incident.earlier); !down.empty())
     steps.push_back({"Still down from an earlier incident: " + down + "."});
-  for (const std::string& risk : incident.remaining_risks) steps.push_back({risk + "."});
+  for (const std::string& name : incident.down_again) steps.push_back({name + " is down again."});
+  for (const Weakness& weakness : incident.weaknesses) steps.push_back({WeaknessAdvice(weakness)});
   if (const std::string down = OngoingText(incident.outages); steps.empty() && !down.empty())
     steps.push_back({"Still down: " + down + ". The status page has the cause."});
-  if (steps.empty()) steps.push_back({"Monitoring shows nothing that needs action."});
-  return steps;
+  if (!steps.empty()) return steps;
+  if (!incident.monitored_now) return {{"Start the exporters, or repair their scrape. The current state is unknown."}};
+  return {{"Monitoring shows nothing that needs action."}};
 }
 
 Line ObjectiveText(std::optional<double> low, std::optional<double> high, std::optional<double> objective) {

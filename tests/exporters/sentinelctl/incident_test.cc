@@ -37,6 +37,15 @@ std::vector<Series> Failover(const std::string& instance, double high) {
 
 std::string MarkdownOf(const Incident& incident) { return ReportOf(incident).markdown(); }
 
+// Returns the list under "What to do".
+std::string StepsOf(const Incident& incident) {
+  const std::string text = MarkdownOf(incident);
+  const std::size_t begin = text.find("\n- ", text.find("## What to do")) + 1;
+  return text.substr(begin, text.find("\n\n", begin) + 1 - begin);
+}
+
+constexpr char kNothingToDo[] = "- Monitoring shows nothing that needs action.\n";
+
 TEST(IncidentSearch, LastStepOfTheHistoryIsNow) {
   const double now = 1'800'000'000.25;
   for (const double ago : {0.0, 14.5, 59.0, 61.0}) {
@@ -156,7 +165,7 @@ TEST(Incident, IncludesAPageWithoutAnOutage) {
               HasSubstr("# orders: no valid backup is left in any place, 24 December 2025\n\n**The incident is not "
                         "resolved.** Still firing: orders: no valid"));
   EXPECT_THAT(text, HasSubstr("Alert BackupNoneLeft has fired since 03:06:02 UTC, 3 h."));
-  EXPECT_THAT(text, HasSubstr("(since 03:06:02 UTC): follow the [runbook "
+  EXPECT_THAT(text, HasSubstr("(since 03:06:02 UTC). Follow the [runbook "
                               "BackupNoneLeft](https://docs.test/runbooks/BackupNoneLeft.md)."));
   EXPECT_THAT(text, HasSubstr("No service was down, and no data loss is known."));
 }
@@ -169,10 +178,72 @@ TEST(Incident, NextStepsLeaveTheFindingsOfAnAlertToTheTimeline) {
                    kStart + 60,
                    true,
                    std::string("orders: no writable member") + kBeforeFindings + "pg2: it can be promoted"};
-  const std::string text = MarkdownOf({OutagesIn(Failover("a:1", 27.4)), {page}});
-  EXPECT_THAT(text, HasSubstr("- orders: no writable member (since 03:06:02 UTC): follow the runbook"));
-  EXPECT_GT(text.find("it can be promoted"), text.find("Timeline"));
-  EXPECT_THAT(text, HasSubstr("it can be promoted"));
+  const std::string text = MarkdownOf({.alerts = {page}, .pages = {page}});
+  EXPECT_THAT(text, HasSubstr("- orders: no writable member (since 03:06:02 UTC). Follow the runbook"));
+  EXPECT_GT(text.rfind("it can be promoted"), text.find("Timeline"));
+  EXPECT_THAT(StepsOf({.alerts = {page}, .pages = {page}}), Not(HasSubstr("it can be promoted")));
+}
+
+Alert Firing(const std::string& name, const std::string& subject, const std::string& summary) {
+  return {.name = name,
+          .priority = "P0",
+          .subject = subject,
+          .begin = kStart,
+          .end = kStart + 60,
+          .ongoing = true,
+          .summary = summary};
+}
+
+TEST(NextSteps, LeaveOutAnAlertThatOnlyOutlastsItsOutage) {
+  Incident incident{.outages = OutagesIn(Failover("a:1", 27.4)),
+                    .alerts = {Firing("PostgresNoLeader", "orders", "orders: no writable member")},
+                    .reported = kStart + 100};
+  EXPECT_EQ(StepsOf(incident), kNothingToDo);
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("The incident ended"));
+
+  Incident much_later = incident;
+  much_later.reported = kStart + 600;
+  Incident down_again = incident;
+  down_again.down_again = {"PostgreSQL orders"};
+  Incident ongoing = incident;
+  ongoing.outages[0].ongoing = true;
+  Incident other_cluster = incident;
+  other_cluster.alerts[0].subject = "billing";
+  for (const Incident& unresolved : {much_later, down_again, ongoing, other_cluster})
+    EXPECT_THAT(StepsOf(unresolved), HasSubstr("runbook PostgresNoLeader"));
+}
+
+TEST(NextSteps, NameEachRunbookOnceAndHaveNoSemicolon) {
+  const std::vector<Alert> pages = {Firing("SiteCheckDown", "north", "north: shop fails; restart it"),
+                                    Firing("SiteCheckDown", "south", "south: shop fails")};
+  EXPECT_EQ(StepsOf({.alerts = pages, .pages = pages, .repetition = pages}),
+            "- north: shop fails (since 03:06:02 UTC). south: shop fails (since 03:06:02 UTC). Follow the runbook "
+            "SiteCheckDown.\n");
+}
+
+TEST(NextSteps, RecoverWritesOnlyWhileTheOldLeaderMayHaveThem) {
+  Outage outage = OutagesIn(Failover("a:1", 27.4)).at(0);
+  outage.change.lost->high_seconds = 0.2;
+  Incident incident{.outages = {outage, outage}};
+  EXPECT_EQ(StepsOf(incident), "- Some writes may exist only on pg1. Recover them before it is rebuilt.\n");
+  incident.outages[1].change.from = "pg3";
+  EXPECT_EQ(StepsOf(incident), "- Some writes may exist only on pg1 and pg3. Recover them before these are rebuilt.\n");
+  incident.in_service = {{"orders", "pg1"}, {"orders", "pg3"}};
+  EXPECT_EQ(StepsOf(incident), kNothingToDo);
+  incident.outages[0].change.lost->low_seconds = 0.1;
+  EXPECT_EQ(StepsOf(incident), "- pg1 has discarded the lost writes. Repeat those that matter.\n");
+}
+
+TEST(NextSteps, IncludeDataThatIsStillMissing) {
+  const Alert page = Firing("PostgresDataLost", "orders", "orders: data is missing");
+  EXPECT_THAT(StepsOf({.alerts = {page}, .pages = {page}}), HasSubstr("runbook PostgresDataLost"));
+  // The loss in a failover has its own advice.
+  EXPECT_THAT(StepsOf({.outages = OutagesIn(Failover("a:1", 27.4)), .alerts = {page}}), Not(HasSubstr("runbook")));
+}
+
+TEST(NextSteps, GiveNoAllClearWithoutCurrentData) {
+  EXPECT_THAT(StepsOf({.outages = OutagesIn(Failover("a:1", 27.4)), .monitored_now = false}),
+              HasSubstr("The current state is unknown."));
 }
 
 TEST(Incident, UsesTheExporterWithTheLowestUpperBound) {
