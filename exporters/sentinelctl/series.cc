@@ -28,6 +28,12 @@ std::string PartialReason(JsonView response) {
   return response["isPartial"].Bool() == true ? "a storage node did not respond" : "";
 }
 
+// Prometheus renames these labels of the exporters if the target has them, too. TargetLabels() ignores the target's.
+void RestoreDetailLabels(Labels& labels) {
+  for (const std::string name : {"kind", "phase"})
+    if (auto renamed = labels.extract("exported_" + name)) labels[name] = renamed.mapped();
+}
+
 std::vector<Series> RestoreServiceLabel(std::vector<Series> all) {
   std::vector<Series> restored;
   std::set<Labels> originals;
@@ -61,6 +67,7 @@ absl::StatusOr<QueryResult> ParseQueryResult(std::string_view text) {
     Series series;
     for (auto& [name, value] : item["metric"].Members())
       series.labels[std::string(name)] = OneLine(value.String().value_or(""));
+    RestoreDetailLabels(series.labels);
     AddSample(item["value"], series);
     for (JsonView sample : item["values"].Items()) AddSample(sample, series);
     if (!series.values.empty()) all.push_back(std::move(series));

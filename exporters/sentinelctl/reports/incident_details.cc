@@ -180,7 +180,7 @@ absl::Status AddBackups(const Prometheus& prometheus, Incident& incident) {
 
 absl::Status AddDnsEvents(const Prometheus& prometheus, Incident& incident) {
   const auto phases = prometheus.At(std::min(incident.reported, incident.End() + 60),
-                                    "max by (phase) (site_failover_phase_timestamp_seconds) or "
+                                    "max by (phase, exported_phase) (site_failover_phase_timestamp_seconds) or "
                                     "max by (resolver) (site_failover_propagation_seconds)");
   if (!phases.ok()) return phases.status();
   const auto flip = std::find_if(phases->begin(), phases->end(), [&](const Series& series) {

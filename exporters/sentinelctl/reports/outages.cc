@@ -40,7 +40,10 @@ void SortPhases(std::vector<std::pair<std::string, double>>& phases) {
 // `suffix` is the metric's name without the prefix of its family, such as "ha_change_".
 void ReadChange(std::string_view suffix, const Series& series, Change& change) {
   if (suffix == "timestamp_seconds") change.time = series.last();
-  if (series.labels.contains("kind")) {
+  // On any other metric, the label `kind` is the target's.
+  const std::string metric = series.Label("__name__");
+  if (metric == "ha_last_failover_info" || metric == "ha_change_timestamp_seconds" ||
+      metric.starts_with("postgres_ha_last_incident_")) {
     change.kind = series.Label("kind");
     change.from = series.Label("from");
     change.to = series.Label("to");
