@@ -6,6 +6,9 @@
 #include "common/app/configuration.h"
 #include "common/app/matching.h"
 #include "common/app/peers.h"
+#include "common/app/summary.h"
+#include "common/text/redact.h"
+#include "common/text/strings.h"
 #include "common/verdict/words.h"
 
 using namespace std::chrono_literals;
@@ -122,15 +125,52 @@ std::vector<CoverageGap> GapsOf(const std::vector<Group>& groups) {
 
 void PrintIndented(int indent, const std::string& line) { std::printf("%*s%s\n", indent, "", OneLine(line).c_str()); }
 
-void PrintMatching(const Matching& matching) {
+void PrintSummary(const Fields& config, const std::vector<Group>& groups, const Peers& peers,
+                  const std::vector<Report>& reports) {
+  const auto print = [](const std::vector<std::string>& lines) {
+    for (const std::string& line : lines) PrintIndented(2, Redacted(line));
+  };
+  for (const Group& group : groups) print(group.summary);
+  print(MachineSummary(reports));
+  print(peers.aliases());
+  std::vector<std::string> urls;
+  for (const PeerState& peer : peers.Known()) urls.push_back(peer.url.substr(peer.url.find("://") + 3));
+  if (!urls.empty()) print({"peers: " + Join(urls, ", ")});
+  print(config.Omissions());
+}
+
+// The check usually precedes the first start of the exporters, so a closed port of a peer is no fault.
+std::vector<std::string> StoppedPeers(const std::vector<PeerState>& peers) {
+  std::vector<std::string> urls;
+  for (const PeerState& peer : peers)
+    if (peer.is_refused) urls.push_back(peer.url);
+  return urls;
+}
+
+// Returns whether there is no error. `machines` may be partial, because sentinelctl whatif has a guard of its own. A
+// peer may still have the list that this configuration replaces.
+bool PrintMatching(const Scraper& scraper, const Peers& peers, const std::vector<Report>& reports) {
+  std::vector<Unmatched> errors = scraper.UnmatchedSites();
+  for (Unmatched& conflict : peers.Conflicts()) errors.push_back(std::move(conflict));
+  const Matching matching = MatchMachines(reports, peers.Known(), errors);
   std::set<std::string> undecided = matching.empty_machines;
+  std::set<std::string> printed;
+  bool has_error = false;
   for (const Unmatched& entry : matching.unmatched) {
-    PrintIndented(2, "Error: " + entry.text);
-    if (entry.kind == Unmatched::kMachineWithoutServer) undecided.erase(entry.name);
+    const bool lacks_server = entry.kind == Unmatched::kMachineWithoutServer;
+    const bool is_error = lacks_server || std::ranges::count(errors, entry) > 0;
+    has_error |= is_error;
+    if (printed.insert(entry.text).second) PrintIndented(2, (is_error ? "Error: " : "Warning: ") + entry.text);
+    if (lacks_server) undecided.erase(entry.name);
   }
-  if (!undecided.empty())
+  if (const auto stopped = StoppedPeers(peers.Known()); !stopped.empty())
+    PrintIndented(2, stopped.size() == peers.Known().size()
+                         ? "The peers are not running yet."
+                         : "These peers are not running yet: " + Join(stopped, ", "));
+  else if (!undecided.empty())
     PrintIndented(2, "Warning: No server was found on " + Joined({undecided.begin(), undecided.end()}) +
                          ". Correct the addresses under machines, or list the exporter that has one under peers.");
+  return !has_error;
 }
 
 void PrintMissingCommands(const std::vector<CoverageGap>& gaps) {
@@ -171,15 +211,13 @@ int CheckConfig(const Exporter& exporter, const std::string& file, const std::st
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())
     std::fprintf(stderr, "%s\n", warnings.c_str());
   if (!groups.ok()) {
+    for (const std::string& omission : config.ok() ? config->Omissions() : std::vector<std::string>())
+      std::fprintf(stderr, "%s\n", omission.c_str());
     std::fprintf(stderr, "%s\n", std::string(groups.status().message()).c_str());
     return 1;
   }
   if (!connect) {
-    std::vector<Line> lines;
-    for (Group& group : *groups)
-      for (Target& target : group.targets())
-        lines.push_back({target.what.empty() ? target.kind : target.what, target.name});
-    Print(lines);
+    PrintSummary(*config, *groups, peers, {});
     std::puts("the configuration is valid; --check-config=connect also queries the servers");
     return 0;
   }
@@ -189,15 +227,20 @@ int CheckConfig(const Exporter& exporter, const std::string& file, const std::st
   std::vector<Line> lines;
   // It is never destroyed, because a target may be stuck in a system call when the program ends.
   Scraper& scraper = *new Scraper;
-  for (const TargetState& target : PollAll(scraper, *groups)) {
+  const std::vector<TargetState> targets = PollAll(scraper, *groups);
+  const std::vector<std::string> stopped = StoppedPeers(peers.Known());
+  for (const TargetState& target : targets) {
+    const bool is_stopped_peer = target.kind == kPeerKind && std::ranges::count(stopped, target.name) > 0;
+    if (is_stopped_peer || target.kind == kMachineNamesKind) continue;
     ++(!target.ok ? fails : WasPolled(target) ? works : not_polled);
     lines.push_back({target.what, target.name + ": " + ResultText(target)});
   }
-  Print(lines);
   const std::vector<Report> reports = scraper.Reports(Now::Read());
-  const Matching matching = MatchMachines(reports, peers.Known(), scraper.UnmatchedSites());
-  const bool good = PrintReports(reports) == 0 && fails == 0 && matching.unmatched.empty();
-  PrintMatching(matching);
+  PrintSummary(*config, *groups, peers, reports);
+  std::puts("");
+  Print(lines);
+  const bool is_up = PrintReports(reports) == 0;
+  const bool good = PrintMatching(scraper, peers, reports) && is_up && fails == 0;
   const int total = works + fails + not_polled;
   std::printf("%d of %d %s ok", works, total, total == 1 ? "target is" : "targets are");
   if (not_polled > 0) std::printf(", %d %s not polled", not_polled, not_polled == 1 ? "was" : "were");

@@ -17,9 +17,9 @@ std::string ConfigurationName(const Exporter& exporter, const std::string& file,
 // Whether the exporter's own variables name its servers.
 bool HasOwnVariables(const Exporter& exporter);
 
-// Implements --check-config. It prints the errors of the configuration, or else one line for each target. With
-// `connect` it also polls every target, including those that it discovers, and prints the result and the gaps
-// in coverage. Returns the exit code: 1 if the file is invalid or a target fails, and otherwise 0.
+// Implements --check-config. It prints the errors of the configuration, or else its services, its machines and what
+// was left out. With `connect` it also polls every target, including those that it discovers, and prints the result and
+// the gaps in coverage. Returns the exit code: 1 if the file is invalid or a target fails, and otherwise 0.
 int CheckConfig(const Exporter& exporter, const std::string& file, const std::string& drop_in_yaml, bool connect);
 
 // The top-level keys that every exporter has. `machines` and `peers` may come from the file that `include` names.
@@ -27,6 +27,7 @@ struct SharedKeys {
   std::vector<DeclaredMachine> machines;
   std::vector<std::string> accepted_differences;
   Fields peers;
+  std::vector<std::string> aliases;  // A sentence for each entry of `machines` that means another host than it says.
 };
 
 SharedKeys ReadSharedKeys(Fields& config);

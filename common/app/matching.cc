@@ -10,7 +10,7 @@ namespace {
 const Metric kUnmatchedInfo(
     "ha_unmatched_info", Type::kInfo,
     "Where the configuration and the servers do not match. The kinds are server_without_machine, server_without_site, "
-    "machine_without_server and site_without_server.",
+    "machine_without_server, site_without_server and machine_shares_address.",
     "kind", "name");
 const Metric kMachineHasServer("ha_machine_has_server", Type::kGauge,
                                "Whether this exporter or one of its peers knows a server on this declared machine.",
@@ -75,9 +75,10 @@ std::set<std::string> EmptyMachines(const MachineIndex& declared, const std::vec
 }  // namespace
 
 Matching MatchMachines(const std::vector<Report>& own, const std::vector<PeerState>& peers,
-                       std::vector<Unmatched> of_sites) {
-  Matching matching{std::move(of_sites)};
+                       std::vector<Unmatched> found) {
+  Matching matching{std::move(found)};
   std::vector<Unmatched>& unmatched = matching.unmatched;
+  for (const PeerState& peer : peers) unmatched.insert(unmatched.end(), peer.conflicts.begin(), peer.conflicts.end());
   if (const MachineIndex declared(DeclaredMachines()); !declared.machines().empty()) {
     AddUnplacedServers(declared, own, unmatched);
     matching.empty_machines = EmptyMachines(declared, own, peers);

@@ -15,9 +15,10 @@ struct Matching {
   std::set<std::string> empty_machines = {};
 };
 
-// `of_sites` is what the groups have found themselves. Without declared machines, `own` and `peers` are not read.
+// `found` is what is known already, such as the sites that the groups have matched. Without declared machines, `own` is
+// not read.
 Matching MatchMachines(const std::vector<Report>& own, const std::vector<PeerState>& peers,
-                       std::vector<Unmatched> of_sites);
+                       std::vector<Unmatched> found);
 
 // Adds ha_unmatched_info and ha_machine_has_server.
 void ShowMatching(const Matching& matching, Samples& out);

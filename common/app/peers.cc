@@ -1,9 +1,12 @@
 #include "common/app/peers.h"
 
 #include <algorithm>
+#include <iterator>
+#include <utility>
 
 #include "common/app/configuration.h"
 #include "common/config/server.h"
+#include "common/endpoint/address_claims.h"
 #include "common/http/client.h"
 #include "common/system/errors.h"
 
@@ -27,10 +30,17 @@ PeerOptions ReadPeers(Fields fields) {
     if (!whole.empty() && std::count(options.urls.begin(), options.urls.end(), whole) == 0)
       options.urls.push_back(whole);
   }
-  options.user = fields.String("user");
+  options.user = ReadUserWithPassword(fields);
   options.password = fields.Secret("password");
   options.tls = ReadTls(fields);
   return options;
+}
+
+// An older peer does not notice the conflicts within its own list.
+std::vector<Unmatched> ConflictsOfPeer(const std::string& url, const PeerReports& response) {
+  std::vector<Unmatched> conflicts = ConflictsBetween(DeclaredMachines(), response.declared_machines, url);
+  std::ranges::move(ConflictsIn(response.declared_machines), std::back_inserter(conflicts));
+  return conflicts;
 }
 
 class PeerEye : public Collector {
@@ -42,14 +52,21 @@ class PeerEye : public Collector {
     auto reports = Fetch(deadline);
     const absl::Status status = reports.status();
     const auto response = reports.ok() ? std::make_shared<const PeerReports>(*std::move(reports)) : nullptr;
+    if (response) last_response_ = response;
+    // A reload may have changed this exporter's list, so even a silent peer is compared again.
+    const auto conflicts = last_response_ ? ConflictsOfPeer(url_, *last_response_) : std::vector<Unmatched>();
+    std::vector<Unmatched> known = conflicts;
     board_->With([&](std::vector<PeerState>& peers) {
       auto peer = std::find_if(peers.begin(), peers.end(), [&](auto& one) { return one.url == url_; });
       if (peer == peers.end()) return;  // A reload has removed it.
       peer->error = std::string(status.message());
+      peer->is_refused = IsRefused(status);
+      known = std::exchange(peer->conflicts, conflicts);
       if (!response) return;
       peer->response = response;
       peer->responded_unix_seconds = Now::Read().unix_seconds;
     });
+    LogNewConflicts(conflicts, known);
     return {status, Clock::now() + kPeerInterval};
   }
 
@@ -66,6 +83,7 @@ class PeerEye : public Collector {
   const std::shared_ptr<Peers::Board> board_;
   const std::string url_;
   HttpClient client_;
+  std::shared_ptr<const PeerReports> last_response_;
 };
 
 std::vector<Target> TargetsOf(const PeerOptions& options, const std::shared_ptr<Peers::Board>& board) {
@@ -79,7 +97,7 @@ std::vector<Target> TargetsOf(const PeerOptions& options, const std::shared_ptr<
   for (auto& url : options.urls) {
     Target& target = targets.emplace_back();
     target.name = url;
-    target.kind = "peer";
+    target.kind = kPeerKind;
     target.what = "other exporter";
     target.collects = false;
     target.look_deadline = kPeerTimeout;
@@ -96,7 +114,11 @@ absl::StatusOr<std::vector<Group>> Peers::Load(const Exporter& exporter, Fields&
   const PeerOptions options = ReadPeers(shared.peers);
   auto groups = exporter.load(config, running);
   if (!groups.ok()) return groups;
+  aliases_ = shared.aliases;
   ApplySharedKeys(std::move(shared));
+  const OwnConflicts conflicts{.declared = ConflictsIn(DeclaredMachines())};
+  conflicts_.With([&](OwnConflicts& current) { current = conflicts; });
+  if (auto names = MachineNamesGroup(conflicts.resolved)) groups->push_back(*std::move(names));
   board_->With([&](std::vector<PeerState>& peers) {
     std::vector<PeerState> named;
     for (auto& url : options.urls) {
@@ -108,6 +130,12 @@ absl::StatusOr<std::vector<Group>> Peers::Load(const Exporter& exporter, Fields&
   if (!options.urls.empty())
     groups->push_back({"(peers)", nullptr, [options, board = board_] { return TargetsOf(options, board); }});
   return groups;
+}
+
+std::vector<Unmatched> Peers::Conflicts() const {
+  OwnConflicts all = conflicts_.With([](const OwnConflicts& current) { return current; });
+  all.resolved->With([&](auto& resolved) { std::ranges::copy(resolved, std::back_inserter(all.declared)); });
+  return all.declared;
 }
 
 std::vector<PeerState> Peers::Known() const {

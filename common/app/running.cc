@@ -61,6 +61,12 @@ void LogLines(Level level, std::string_view message, const std::string& lines) {
   for (auto line : SplitWords(lines, "\n")) Log(level, message, {{"error", std::string(line)}});
 }
 
+// Those of a rejected configuration may be the reason for its errors.
+void LogOmissions(const std::vector<std::string>& omissions, bool is_in_force) {
+  for (const std::string& omission : omissions) Log(Level::kInfo, "an optional variable has no value", {{"effect", omission}});
+  if (omissions.empty() && is_in_force) Log(Level::kInfo, "nothing is left out of the configuration any more");
+}
+
 std::vector<Story> NewsOf(Judge& judge) {
   std::vector<Story> news;
   Contain("listing events", [&] { news = judge.News(); }).IgnoreError();
@@ -195,6 +201,9 @@ std::string Running::ReadAndApply() {
   if (auto warnings = config.ok() ? config->Warnings() : ""; !warnings.empty())
     LogLines(Level::kWarn, "check the configuration", warnings);
   NoteConfigured(std::string(groups.status().message()));
+  const std::vector<std::string> omissions = config.ok() ? config->Omissions() : omissions_;
+  if (omissions != omissions_) LogOmissions(omissions, groups.ok());
+  if (groups.ok()) omissions_ = omissions;
   if (!groups.ok()) {
     std::string errors(groups.status().message());
     LogLines(Level::kError, "bad configuration", errors);
@@ -286,11 +295,17 @@ HttpResponse Running::AskReload(const HttpRequest& request) {
   return TextResponse(500, "the old configuration remains in use:\n" + error + "\n");
 }
 
+std::vector<Unmatched> Running::KnownMismatches() const {
+  std::vector<Unmatched> all = scraper_.UnmatchedSites();
+  for (Unmatched& conflict : peers_.Conflicts()) all.push_back(std::move(conflict));
+  return all;
+}
+
 void Running::ShowOwnSeries(Samples& out) {
   ShowSelf(out);
   // The reports repeat all forecasts, so a scrape renders them only if they are needed.
   const auto reports = DeclaredMachines().empty() ? std::vector<Report>() : scraper_.Reports(Now::Read());
-  ShowMatching(MatchMachines(reports, peers_.Known(), scraper_.UnmatchedSites()), out);
+  ShowMatching(MatchMachines(reports, peers_.Known(), KnownMismatches()), out);
 }
 
 ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& now) {
@@ -309,7 +324,7 @@ ExporterState Running::OwnState(const std::vector<Report>& reports, const Now& n
   if (InternalErrorCount() > 0)
     state.troubles.emplace_back("Bug", "The exporter had internal errors, so some results were unknown. See its log.");
   state.has_peers = !peers_.Known().empty();
-  state.unmatched = MatchMachines(reports, peers_.Known(), scraper_.UnmatchedSites()).unmatched;
+  state.unmatched = MatchMachines(reports, peers_.Known(), KnownMismatches()).unmatched;
   return state;
 }
 

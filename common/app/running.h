@@ -49,6 +49,7 @@ class Running {
   void Wire(Group& group);
   void NoteConfigured(const std::string& errors);
   void Refresh();
+  std::vector<Unmatched> KnownMismatches() const;  // what MatchMachines() does not find itself
   void ShowOwnSeries(Samples& out);
   ExporterState OwnState(const std::vector<Report>& reports, const Now& now);
   void Reloaded(int asked, const std::string& error);  // answers the requests up to `asked`
@@ -70,6 +71,7 @@ class Running {
   std::string state_trouble_;  // why nothing is kept, although it should
   std::vector<Group> groups_;  // the main thread's
   std::size_t targets_ = 0;    // and how many it has made of them
+  std::vector<std::string> omissions_;  // of the configuration in force; the main thread's
   Scraper scraper_;
   ProbeSet probes_;
   Peers peers_;

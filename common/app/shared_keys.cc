@@ -1,7 +1,10 @@
 #include "common/app/configuration.h"
 
+#include <algorithm>
 #include <set>
 
+#include "common/endpoint/address_claims.h"
+#include "common/endpoint/host_port.h"
 #include "common/forecast/differences.h"
 #include "common/net/net.h"
 
@@ -13,34 +16,98 @@ bool IsHostOrAddress(const std::string& given) {
   return IsNumeric(host) || host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") == host.npos;
 }
 
-DeclaredMachine ReadMachine(Fields& fields) {
-  DeclaredMachine machine{fields.Required("name"), fields.String("site"), fields.Strings("addresses")};
-  if (!machine.name.empty() && !IsHostOrAddress(machine.name))
-    fields.Error("name", "neither an address nor a host name: '" + machine.name + "' (like db1, without a port)");
+struct MachineEntry {
+  Fields fields;
+  std::string given_name;  // It may have a port, which the machine's name lacks.
+  DeclaredMachine machine;
+
+  bool HasPort() const { return given_name != machine.name; }
+};
+
+MachineEntry ReadMachine(Fields fields) {
+  const std::string name = fields.Required("name");
+  DeclaredMachine machine{name, fields.String("site"), fields.Strings("addresses")};
+  if (!name.empty() && !IsHostOrAddress(name)) {
+    if (const auto server = ParseHostPort(name); server.ok() && IsHostOrAddress(server->host))
+      machine.name = server->host;
+    else
+      fields.Error("name", "neither an address nor a host name: '" + name + "' (like db1)");
+  }
   for (const std::string& address : machine.addresses)
     if (!IsHostOrAddress(address) && !ParseCidr(address))
       fields.Error("addresses", "not an address, a network or a host name: '" + address +
                                     "' (like 10.0.0.1, 172.18.0.0/16 or db1, without a port)");
-  return machine;
+  return {std::move(fields), name, std::move(machine)};
 }
 
-// Several machines may have the same container name or network, if one of them is the exporter's own.
-MachineList ReadMachines(std::vector<Fields> entries) {
-  MachineList machines;
-  std::set<std::string> names;
-  for (Fields& entry : entries) entry.Once(names, "name", NormalHost(machines.emplace_back(ReadMachine(entry)).name));
-  const MachineIndex index(machines, HostName());
-  for (std::size_t i = 0; i < machines.size(); ++i) {
-    for (const std::string& address : machines[i].addresses) {
-      const DeclaredMachine* owner = index.Find(address);
-      if (owner == nullptr || owner->name == NormalHost(machines[i].name)) continue;
-      const std::string twice = "'" + address + "' is given twice";
-      if (names.contains(NormalHost(address)))
-        entries[i].Error("addresses", twice);
-      else if (owner != index.own())
-        entries[i].Error("addresses", twice + ", and neither machine is named like this host, " + HostName());
-    }
+// An entry that is only a name means the machine that has this address. Several ports of one host mean one machine.
+// Returns that machine's entry, or null.
+const MachineEntry* EntryMeantBy(const MachineEntry& entry, const std::vector<MachineEntry>& all) {
+  if (!entry.machine.addresses.empty()) return nullptr;
+  const auto is_same = [&](const std::string& address) { return IsSameAddress(address, entry.machine.name); };
+  for (const MachineEntry& other : all)
+    if (std::ranges::any_of(other.machine.addresses, is_same)) return &other;
+  if (!entry.HasPort()) return nullptr;
+  for (const MachineEntry& other : all) {
+    const bool takes_precedence = !other.HasPort() || !other.machine.addresses.empty() || &other < &entry;
+    if (takes_precedence && is_same(other.machine.name)) return &other;
   }
+  return nullptr;
+}
+
+std::string AliasSentence(const MachineEntry& alias, const DeclaredMachine& machine) {
+  const std::string& site = alias.machine.site;
+  return alias.given_name + " means the machine " + machine.name +
+         (site.empty() || site == machine.site ? "" : ", so its site " + site + " does not apply");
+}
+
+// Several machines may have the same container name or network, if one of them is the exporter's own. What earlier
+// releases accepted in any case is only a warning, so that the exporter still starts.
+void CheckOverlaps(const MachineList& machines, std::vector<Fields> entries) {
+  const MachineIndex index(machines, HostName());
+  std::set<std::size_t> refused;
+  for (const Overlap& overlap : OverlapsIn(machines)) {
+    Fields& fields = entries.at(overlap.machine);
+    const std::string_view key =
+        overlap.address == NormalHost(machines.at(overlap.machine).name) ? "name" : "addresses";
+    const std::string twice =
+        "'" + overlap.address + "' is given twice, also for " + machines.at(overlap.other_machine).name;
+    const bool is_shared = overlap.kind != Overlap::kRepeated && overlap.address == overlap.other_address;
+    if (overlap.kind == Overlap::kRepeated || (is_shared && IsSameAddress(overlap.address, HostName())))
+      fields.Error(key, twice);
+    else if (is_shared && index.Find(overlap.address) != index.own())
+      fields.Error(key, twice + ", and neither machine is named like this host, " + HostName());
+    else if (overlap.kind == Overlap::kPrefixLength)
+      fields.Error(key, ConflictText(machines, overlap));
+    else if (overlap.kind == Overlap::kAmbiguous)
+      fields.Warn(key, ConflictText(machines, overlap));
+    if (overlap.kind == Overlap::kPrefixLength) refused.insert({overlap.machine, overlap.other_machine});
+  }
+  for (std::size_t i = 0; i < machines.size(); ++i)
+    for (const std::string& address : machines.at(i).addresses)
+      if (HasHostBits(address) && !refused.contains(i))
+        entries.at(i).Warn("addresses", "'" + address + "' means its whole network. For one address, write " +
+                                            address.substr(0, address.find('/')));
+}
+
+MachineList ReadMachines(const std::vector<Fields>& list, std::vector<std::string>& aliases) {
+  std::vector<MachineEntry> entries;
+  std::set<std::string> names;
+  for (Fields fields : list) {
+    MachineEntry entry = ReadMachine(fields);
+    if (!entry.given_name.empty() && fields.Once(names, "name", NormalHost(entry.given_name)))
+      entries.push_back(std::move(entry));
+  }
+  MachineList machines;
+  std::vector<Fields> kept;
+  for (const MachineEntry& entry : entries) {
+    const MachineEntry* meant = EntryMeantBy(entry, entries);
+    if (meant != nullptr || entry.HasPort()) aliases.push_back(AliasSentence(entry, (meant ? *meant : entry).machine));
+    if (meant != nullptr) continue;
+    machines.push_back(entry.machine);
+    kept.push_back(entry.fields);
+  }
+  CheckOverlaps(machines, std::move(kept));
   return machines;
 }
 
@@ -52,9 +119,12 @@ SharedKeys ReadSharedKeys(Fields& config) {
     if (config.Has(key) && included.Has(key)) config.Error(key, "is also given in the included file");
     return included.Has(key) ? included : config;
   };
-  return {.machines = ReadMachines(file_with("machines").Maps("machines")),
+  std::vector<std::string> aliases;
+  MachineList machines = ReadMachines(file_with("machines").Maps("machines"), aliases);
+  return {.machines = std::move(machines),
           .accepted_differences = config.Strings("accept_differences"),
-          .peers = file_with("peers").Map("peers")};
+          .peers = file_with("peers").Map("peers"),
+          .aliases = std::move(aliases)};
 }
 
 void ApplySharedKeys(SharedKeys keys) {

@@ -370,8 +370,8 @@ Secret Fields::Secret(std::string_view key) {
   std::string value = Confidential(key), file = String(file_key);
   // A password that is also a key, such as "password", would be revealed by its mask in "did you mean".
   if (value.size() >= kShortestSecretBytes && !node_->asked.contains(value)) document_->secrets.insert(value);
-  if (!Has(file_key)) return {value, ""};
-  if (Has(key)) {
+  if (!Has(file_key) || IsLeftEmpty(file_key)) return {value, ""};
+  if (Has(key) && !IsLeftEmpty(key)) {
     Error(file_key, absl::StrFormat("give %s or %s, not both", key, file_key));
     return {};
   }
@@ -387,6 +387,17 @@ Secret Fields::Secret(std::string_view key) {
   std::error_code ignored;  // a pipe is read only once
   if (!std::filesystem::is_regular_file(file, ignored)) return {*std::move(secret), ""};
   return {"", file};
+}
+
+bool Fields::IsLeftEmpty(std::string_view key) const {
+  bool is_left_empty = false;
+  for (const std::string& name : {std::string(key), std::string(key) + "_file"}) {
+    const auto entry = node_->entries.find(name);
+    if (entry == node_->entries.end()) continue;
+    if (!entry->second.value->value.empty()) return false;
+    is_left_empty |= entry->second.value->is_left_empty;
+  }
+  return is_left_empty;
 }
 
 std::string Fields::File(std::string_view key, std::string_view or_else) {

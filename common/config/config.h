@@ -19,6 +19,7 @@ struct ConfigNode;
 //   postgres-ha.yml:3:14: timeout: not a duration: '5 parsecs' (like 250ms, 5s, 2m, 1h)
 // In any value ${NAME} becomes the environment variable (unset: an error that names it), $$ is $.
 // If the variable of ${?NAME} is unset or empty, the innermost list item around it is left out, or else its key.
+// ${NAME:-} is empty instead, and leaves nothing out.
 // A key without a value ("targets:" and nothing below it) counts as not given.
 //
 // Reading collects errors instead of returning them one by one: read all fields of all maps, then
@@ -77,6 +78,8 @@ class Fields {
   // The secret of `key`, or the file of `key`_file, which must be readable now; both given is an
   // error. Errors never contain the value.
   ::Secret Secret(std::string_view key);
+  // Whether the value of `key`, or of `key`_file, is an optional one (${NAME:-}) that came out empty.
+  bool IsLeftEmpty(std::string_view key) const;
   // The name of a file that is opened later: a warning if that is not possible now.
   std::string File(std::string_view key, std::string_view or_else = "");
 
@@ -95,6 +98,8 @@ class Fields {
   absl::Status Finish();
   // What is allowed, but hardly meant, one a line, in file order; "" without any.
   std::string Warnings() const;
+  // What ${?NAME} has left out, with file and line: one sentence for each variable.
+  std::vector<std::string> Omissions() const;
 
  private:
   Fields(std::shared_ptr<ConfigDocument> document, std::shared_ptr<ConfigNode> node);

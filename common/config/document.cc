@@ -55,11 +55,6 @@ bool IsInTypographicQuotes(std::string_view text) {
   return any([&](auto quote) { return text.starts_with(quote); }) && any([&](auto quote) { return text.ends_with(quote); });
 }
 
-// The lists in `node` do not count, because they have dropped their own items.
-bool LacksVariable(const ConfigNode& node) {
-  return node.lacks_variable || std::ranges::any_of(node.entries, [](auto& entry) { return LacksVariable(*entry.second.value); });
-}
-
 // An error whose message says all, so that it needs no hint.
 struct ExplainedError : YAML::ParserException {
   using ParserException::ParserException;
@@ -178,11 +173,14 @@ class YamlBuilder : public YAML::EventHandler {
     auto expanded = config_internal::Expand(written);
     if (absl::IsNotFound(expanded.status())) {
       node.kind = ConfigNode::kNull;
-      node.lacks_variable = true;
+      const std::string secret = config_internal::MissingSecretIn(written);
+      node.lacks_secret = !secret.empty();
+      node.missing_variable = node.lacks_secret ? secret : std::string(expanded.status().message());
       return;
     }
     if (!expanded.ok()) return document_.Add(node.line, node.column, std::string(expanded.status().message()));
     node.value = *std::move(expanded);
+    node.is_left_empty = node.value.empty() && written.ends_with(":-}");
     if (HoldsCredentials(node.value)) node.with_credentials = std::exchange(node.value, Redacted(node.value));
     const std::string variable = config_internal::SecretVariableIn(written);
     const std::string shown = variable.empty() ? RedactedValue(node.value) : "${" + variable + "}";
@@ -192,7 +190,7 @@ class YamlBuilder : public YAML::EventHandler {
   // Each use of an anchor gets nodes of its own, because a node records which of its keys were read.
   std::shared_ptr<ConfigNode> Copy(const YAML::Mark& alias, const ConfigNode& original, std::size_t depth) {
     if (depth > kMaxYamlDepth) Refuse(alias, "nested deeper than " + std::to_string(kMaxYamlDepth));
-    copied_bytes_ += original.value.size() + original.with_credentials.size();
+    copied_bytes_ += original.value.size() + original.with_credentials.size() + original.missing_variable.size();
     for (const auto& [key, entry] : original.entries) copied_bytes_ += key.size();
     if (++copied_values_ > kMaxCopiedValues || copied_bytes_ > kMaxCopiedBytes)
       throw ExplainedError(alias, "aliases that expand to more than 200000 values or 16 MiB are not allowed");
@@ -232,9 +230,12 @@ class YamlBuilder : public YAML::EventHandler {
   // If a list is being read and its last item lacks an optional variable, removes that item and returns true.
   bool DropIncompleteItem() {
     if (open_.empty()) return false;
-    auto& items = open_.back().node->items;
-    if (items.empty() || !LacksVariable(*items.back())) return false;
-    items.pop_back();
+    ConfigNode& list = *open_.back().node;
+    auto omission = list.items.empty() ? std::nullopt : config_internal::OmissionOf(document_, *list.items.back());
+    if (!omission) return false;
+    if (!list.omitted) list.omitted = std::make_shared<std::vector<ConfigOmission>>();
+    list.omitted->push_back(*std::move(omission));
+    list.items.pop_back();
     return true;
   }
 
@@ -346,5 +347,6 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
     Break(*document, line, document->root->column, "not a map (key: value)" + Hint(lines, line));
     document->root->kind = ConfigNode::kMap;
   }
+  config_internal::CollectOmissions(*document);
   return document;
 }

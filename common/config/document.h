@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -11,6 +12,16 @@
 #include "common/utf8.h"
 
 // What config.cc makes of YAML and Fields reads: a tree with positions. Internal to config*.cc.
+
+// A list item or a key that is left out, because its ${?NAME} has no value.
+struct ConfigOmission {
+  int line = 0;
+  std::string variable = {};
+  std::string what = {};  // The name of the item. In a document, it is the whole phrase: "machine db1".
+  bool is_unnamed = false;
+  bool is_secret = false;  // Only secrets are missing from the item.
+  int cause_line = 0, cause_column = 0;  // Of the variable.
+};
 
 struct ConfigNode {
   enum Kind { kNull, kScalar, kList, kMap };
@@ -25,7 +36,11 @@ struct ConfigNode {
   std::vector<std::shared_ptr<ConfigNode>> items;     // kList
   std::map<std::string, Entry, std::less<>> entries;  // kMap
 
-  bool lacks_variable = false;               // kNull, because its ${?NAME} has no value
+  std::shared_ptr<std::vector<ConfigOmission>> omitted;  // kList; null if it has all its items
+
+  std::string missing_variable;              // kNull, because this ${?NAME} has no value
+  bool lacks_secret = false;                 // that variable's name or place in the value shows it to be a secret
+  bool is_left_empty = false;                // kScalar, and empty because its ${NAME:-} has no value
   bool has_alias = false;                    // it has an anchor that is used
   bool is_secret = false;                    // its key may hold credentials
   bool handed_out = false;                   // as Fields: unknown keys are errors
@@ -49,6 +64,7 @@ struct ConfigDocument {
   std::shared_ptr<ConfigNode> root = std::make_shared<ConfigNode>();
   std::shared_ptr<ConfigDocument> included;  // See Fields::Include().
   std::vector<Error> errors, warnings;
+  std::vector<ConfigOmission> omissions;
   bool broken = false;  // not YAML at all: what else is wrong with it is not worth saying
 
   void Add(int line, int column, std::string what) {
@@ -61,11 +77,17 @@ std::shared_ptr<ConfigDocument> ParseConfig(const std::string& file, std::string
 
 namespace config_internal {
 
-// Puts environment variables into `text`, see config.h. Errors do not contain the text. NotFound means that an
-// optional variable has no value.
+// Puts environment variables into `text`, see config.h. Errors do not contain the text. NotFound names an
+// optional variable that has no value.
 absl::StatusOr<std::string> Expand(std::string_view text);
 // The first variable in `text` whose name says that it holds a secret, or "".
 std::string SecretVariableIn(std::string_view text);
+// The first ${?NAME} in `text` that has no value and stands for a secret, such as the password in a URL, or "".
+std::string MissingSecretIn(std::string_view text);
+// Returns why a list item is left out, or nothing if it is complete.
+std::optional<ConfigOmission> OmissionOf(const ConfigDocument& document, const ConfigNode& item);
+// Fills the document's `omissions` from its tree, and warns of those that a secret has caused.
+void CollectOmissions(ConfigDocument& document);
 // Looks like a space, and is none to YAML.
 constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
 // `text` with tabs and no-break spaces by their names, and '?' for what else is not printable.

@@ -85,12 +85,17 @@ std::optional<HostPort> ReadHostPort(Fields& fields, std::string_view key, const
   return std::nullopt;
 }
 
+std::string ReadUserWithPassword(Fields& fields) {
+  const std::string user = fields.String("user");
+  return fields.IsLeftEmpty("password") ? "" : user;
+}
+
 std::optional<HttpProxy> ReadProxy(Fields& parent) {
   constexpr char kExample[] = "http://proxy.example.org:3128";
   const bool given = parent.Has("proxy");
   Fields fields = parent.Map("proxy");
   if (!given) return std::nullopt;
-  HttpProxy proxy{{}, fields.String("user"), fields.Secret("password")};
+  HttpProxy proxy{{}, ReadUserWithPassword(fields), fields.Secret("password")};
   if (proxy.user.empty() != proxy.password.empty())
     fields.Error(proxy.user.empty() ? "password" : "user", "basic authentication needs both user and password");
   std::string url = fields.Required("url");

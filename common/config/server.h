@@ -33,3 +33,6 @@ std::optional<HostPort> ReadHostPort(Fields& fields, std::string_view key, const
 
 // Reads the map `proxy`, if it is given: url, user, and password or password_file.
 std::optional<HttpProxy> ReadProxy(Fields& parent);
+
+// Reads `user`, for a login that needs a password. If an optional password came out empty, there is no login.
+std::string ReadUserWithPassword(Fields& fields);

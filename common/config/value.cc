@@ -16,6 +16,7 @@ namespace config_internal {
 namespace {
 
 constexpr std::size_t kMaxShownBytes = 60;
+constexpr std::string_view kOrEmpty = ":-";
 constexpr double kMaxSeconds = 100.0 * 365 * 86400;
 
 struct Unit { std::string_view name; double seconds; };
@@ -56,17 +57,20 @@ bool IsSecretVariable(std::string_view name) {
   return NamesSecret(name) || std::ranges::any_of(kEndings, [&](auto ending) { return lower.ends_with(ending); });
 }
 
-// The value of the variable at the start of `text`, which is "${NAME}..." or "${?NAME}...".
+// The value of the variable at the start of `text`, which is "${NAME}...", "${?NAME}..." or "${NAME:-}...".
 absl::StatusOr<std::string> Variable(std::string_view text) {
   std::size_t end = text.find('}');
   std::string name(text.substr(2, end == text.npos ? 0 : end - 2));
   const bool is_optional = name.starts_with('?');
   if (is_optional) name.erase(0, 1);
+  const bool may_be_empty = !is_optional && name.ends_with(kOrEmpty);
+  if (may_be_empty) name.resize(name.size() - kOrEmpty.size());
   if (!IsVariableName(name)) {
     return absl::InvalidArgumentError("'${' must be followed by NAME} (write $$ for $)");
   }
   const char* value = getenv(name.c_str());
   if (is_optional && (value == nullptr || *value == '\0')) return absl::NotFoundError(name);
+  if (value == nullptr && may_be_empty) return std::string();
   if (value == nullptr) {
     return absl::InvalidArgumentError("environment variable " + name + " is not set");
   }
@@ -116,10 +120,30 @@ absl::StatusOr<std::string> Expand(std::string_view text) {
 
 std::string SecretVariableIn(std::string_view text) {
   for (std::string_view part : Split(text, '$')) {
-    const std::size_t end = part.find('}');
+    const std::size_t end = std::min(part.find('}'), part.find(":-}"));
     if (part.starts_with('{') && end != part.npos && IsSecretVariable(part.substr(1, end - 1)))
       return std::string(part.substr(1, end - 1));
   }
+  return "";
+}
+
+std::string MissingSecretIn(std::string_view text) {
+  // Each variable is replaced by a number of its own, which is masked if it has the place of a secret.
+  constexpr std::size_t kMaxVariables = 100;
+  std::string filled;
+  std::vector<std::pair<std::string, std::string>> missing;  // The name and the number.
+  while (!text.empty() && missing.size() < kMaxVariables) {
+    const bool is_variable = text.starts_with("${");
+    const std::size_t used = is_variable ? std::min(text.find('}'), text.size() - 1) + 1 : text.starts_with("$$") ? 2 : 1;
+    const absl::StatusOr<std::string> value = is_variable ? Variable(text) : std::string(1, text[0]);
+    const std::string number = std::to_string(7'000'000'000 + missing.size());
+    if (absl::IsNotFound(value.status())) missing.emplace_back(value.status().message(), number);
+    filled += absl::IsNotFound(value.status()) ? number : value.value_or("x");
+    text.remove_prefix(used);
+  }
+  const std::string redacted = Redacted(filled);
+  for (const auto& [name, number] : missing)
+    if (NamesSecret(name) || redacted.find(number) == redacted.npos) return name;
   return "";
 }
 

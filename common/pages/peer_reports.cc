@@ -176,9 +176,10 @@ Report UnmatchedReport(const std::vector<Unmatched>& unmatched) {
   report.now.grade = Grade::kWarn;
   report.now.title = "The configuration does not match the servers";
   report.now.runbook = "ConfigurationUnmatched";
-  for (std::size_t i = 0; i < std::min(unmatched.size(), kMaxRows); ++i)
-    report.now.rows.emplace_back("Fix", unmatched.at(i).text);
-  if (unmatched.size() > kMaxRows) report.now.rows.emplace_back("Also", "--check-config=connect lists the rest.");
+  std::set<std::string> texts;  // Both machines of a conflict have the same one.
+  for (const Unmatched& entry : unmatched)
+    if (texts.insert(entry.text).second && texts.size() <= kMaxRows) report.now.rows.emplace_back("Fix", entry.text);
+  if (texts.size() > kMaxRows) report.now.rows.emplace_back("Also", "--check-config=connect lists the rest.");
   return report;
 }
 

@@ -39,7 +39,9 @@ struct PeerState {
   std::string url;
   std::shared_ptr<const PeerReports> response = {};  // The last valid one. Null if there was none.
   double responded_unix_seconds = 0;
-  std::string error = {};  // Why the last poll failed. Empty after a success, and before the first poll.
+  std::string error = {};                 // Why the last poll failed. Empty after a success, and before the first poll.
+  bool is_refused = false;                // The last poll found its port closed.
+  std::vector<Unmatched> conflicts = {};  // Of the machines that it declares, also with those of this exporter.
 };
 
 // The inverse of AfterName(), and a value for Forecast::by with static lifetime.

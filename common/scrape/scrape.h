@@ -141,6 +141,7 @@ struct Group {
   std::function<std::vector<ProbeTarget>()> probes = nullptr;  // likewise; may be null
   std::function<std::vector<CoverageGap>()> gaps = nullptr;    // for --check-config=connect; may be null
   std::function<std::vector<Unmatched>()> unmatched = nullptr;  // its own sites and their servers; may be null
+  std::vector<std::string> summary = {};  // For --check-config: a line for each service, without any secret.
 };
 
 // How a target fares, for the status page.

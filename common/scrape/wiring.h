@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -6,6 +7,7 @@
 #include <vector>
 
 #include "common/scrape/scrape.h"
+#include "common/text/strings.h"
 
 // What an exporter's groups.cc needs to turn its configuration into boards, targets and groups.
 
@@ -29,6 +31,25 @@ inline Target& AddTarget(std::vector<Target>& targets, const TargetKind& kind, s
   target.shares_threads = kind.shares_threads;
   target.look_deadline = look_deadline;
   return target;
+}
+
+// Returns a line of Group::summary, such as "cluster shop: Patroni at db1:8008, db2:8008; etcd at db3:2379". A kind
+// without values is left out.
+inline std::string SummaryLine(const std::string& service,
+                               const std::vector<std::pair<std::string, std::vector<std::string>>>& values_by_kind) {
+  std::vector<std::string> phrases;
+  for (const auto& [kind, values] : values_by_kind)
+    if (!values.empty()) phrases.push_back(kind + " " + Join(values, ", "));
+  return service + (phrases.empty() ? "" : ": ") + Join(phrases, "; ");
+}
+
+// Returns `text_of(item)` for each item.
+template <class Items, class TextOf>
+std::vector<std::string> TextsOf(const Items& items, TextOf text_of) {
+  std::vector<std::string> texts;
+  texts.reserve(items.size());
+  for (const auto& item : items) texts.push_back(std::invoke(text_of, item));
+  return texts;
 }
 
 // Returns the board of the group `name`. After a reload that is the running board with the new options, so that it

@@ -102,7 +102,8 @@ S3Options ReadS3(Fields fields, bool compares_etags) {
   s.part_bytes = static_cast<std::int64_t>(fields.Size("part_size", 8 << 20, 1 << 20, 5e9));
   if (!compares_etags) WarnOfNoEffect(fields, {"part_size"}, "except on copies of files that the exporter reads");
   if (s.url.starts_with("http:")) WarnOfNoEffect(fields, {"tls"}, "on an http URL");
-  if (s.access_key.empty()) WarnOfNoEffect(fields, {"session_token", "session_token_file"}, "without access_key");
+  if (s.access_key.empty() && !fields.IsLeftEmpty("session_token"))
+    WarnOfNoEffect(fields, {"session_token", "session_token_file"}, "without access_key");
   return s;
 }
 

@@ -1,5 +1,6 @@
 #include "exporters/backup-status/groups.h"
 
+#include "common/endpoint/host_port.h"
 #include "common/scrape/wiring.h"
 #include "exporters/backup-status/config.h"
 #include "exporters/backup-status/eyes/contents_eye.h"
@@ -114,6 +115,23 @@ std::vector<CoverageGap> CoverageGapsOf(const BackupOptions& backup, bool has_dr
   return gaps;
 }
 
+std::string SourceInWords(const SourceOptions& source) {
+  if (!source.s3) return source.directory;
+  const S3Options& s3 = *source.s3;
+  return "bucket " + s3.bucket + (s3.prefix.empty() ? "" : "/" + s3.prefix) + " at " + HostPortOf(s3.url);
+}
+
+std::string SummaryOf(const BackupOptions& backup) {
+  std::vector<std::string> phrases = TextsOf(backup.places, [](const PlaceOptions& place) {
+    return "place " + place.name + " in " + SourceInWords(place.source) +
+           (place.machine.empty() ? "" : " on " + place.machine) +
+           (place.target_site.empty() ? "" : ", site " + place.target_site);
+  });
+  if (backup.pgbackrest) phrases.push_back("pgBackRest stanza " + backup.pgbackrest->stanza);
+  if (backup.wal) phrases.push_back("WAL in " + SourceInWords(backup.wal->source));
+  return "backup " + backup.name + ": " + (phrases.empty() ? "only the reports of its runs" : Join(phrases, "; "));
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<Group>> LoadBackups(Fields& config, const std::vector<Group>& running) {
@@ -127,11 +145,13 @@ absl::StatusOr<std::vector<Group>> LoadBackups(Fields& config, const std::vector
     boards.push_back(board);
     groups.push_back({backup.name, board, [board, reports] { return TargetsOf(board, reports); }});
     groups.back().gaps = [backup, has_drills = !options->drills.empty()] { return CoverageGapsOf(backup, has_drills); };
+    groups.back().summary = {SummaryOf(backup)};
   }
   std::shared_ptr<DrillsBoard> drills;
   if (!options->drills.empty()) {
     drills = BoardFor(running, kDrills, options->drills, [](auto& o) { return MakeBoard(Drills(o)); });
     groups.push_back({kDrills, drills, [drills, reports] { return DrillTargets(drills, reports); }});
+    groups.back().summary = {"drills: " + Join(TextsOf(options->drills, &DrillOptions::name), ", ")};
   }
   groups.push_back(
       {"the status page", std::make_shared<BackupsPage>(boards, drills), [] { return std::vector<Target>(); }});

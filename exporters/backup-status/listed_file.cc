@@ -29,6 +29,14 @@ std::optional<FileNames::Match> MatchBackup(const FileNames& names, const std::s
   return match;
 }
 
+std::string SubfolderOfBackup(const FileNames& names, const std::string& name) {
+  if (name.starts_with('.') || name.find("/.") != name.npos) return "";  // Such as a file system's snapshots.
+  std::size_t slash = name.find('/');
+  for (int level = 0; level < FileNames::kMaxDepth && slash != name.npos; ++level, slash = name.find('/', slash + 1))
+    if (MatchBackup(names, name.substr(slash + 1))) return name.substr(0, slash + 1);
+  return "";
+}
+
 BackupFile ListedFile(std::string name, std::int64_t bytes, double modified, std::string version,
                       const FileNames::Match& match) {
   BackupFile file{std::move(name), bytes, modified, modified, std::move(version)};

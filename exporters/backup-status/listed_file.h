@@ -14,6 +14,9 @@
 // its toc.dat, or by all its files. The same holds for a base backup and its backup_label or backup_manifest.
 std::optional<FileNames::Match> MatchBackup(const FileNames& names, const std::string& name);
 
+// For a name that does not match: returns the folder at its beginning below which it would, such as "daily/", or "".
+std::string SubfolderOfBackup(const FileNames& names, const std::string& name);
+
 // A time in the name is the start of the backup, unless the file is older than that. If the name has only a date, the
 // modification time supplies the time of day.
 BackupFile ListedFile(std::string name, std::int64_t bytes, double modified, std::string version,

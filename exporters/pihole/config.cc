@@ -61,7 +61,8 @@ void ReadApiHeaders(Fields fields, ApiOptions& api) {
     if (name.ends_with(kFile)) name.resize(name.size() - kFile.size());
     const std::string lower = AsciiLower(name);
     const bool is_reserved = lower == "host" || lower == "x-ftl-sid" || lower == "user-agent" || lower.starts_with("content-");
-    api.headers.emplace_back(name, fields.Secret(name));
+    const Secret value = fields.Secret(name);
+    if (!fields.IsLeftEmpty(name)) api.headers.emplace_back(name, value);
     if (!IsPlainWord(name) || is_reserved) fields.Error(key, "cannot be set here");
   }
 }
@@ -80,7 +81,7 @@ ApiOptions ReadApi(Fields fields) {
     fields.Error("host_header", "not a host: '" + api.host_header + "' (like pi.hole)");
   if (fields.Has("basic_auth")) {
     Fields auth = fields.Map("basic_auth");
-    api.proxy_user = auth.Required("user");
+    api.proxy_user = auth.IsLeftEmpty("password") ? ReadUserWithPassword(auth) : auth.Required("user");
     api.proxy_password = auth.Secret("password");
   }
   ReadApiHeaders(fields.Map("headers"), api);
@@ -94,7 +95,8 @@ ApiOptions ReadApi(Fields fields) {
 PiholeOptions ReadPihole(Fields& fields) {
   PiholeOptions o;
   o.name = fields.Required("name");
-  o.dns = ReadServer(fields);
+  const bool dns_follows_api = !fields.Has("dns") && fields.Has("api");
+  if (!dns_follows_api) o.dns = ReadServer(fields);
   ReadTargetLabels(fields, {"hostname"}, o.labels);
   for (auto& text : fields.Strings("upstreams")) {
     auto address = ParseHostPort(text, 53);
@@ -103,6 +105,7 @@ PiholeOptions ReadPihole(Fields& fields) {
   }
   if (fields.Has("api")) o.api = ReadApi(fields.Map("api"));
   else o.api.mode = ApiMode::kOff;
+  if (dns_follows_api) o.dns = {HostOfUrl(o.api.url), 53};
   if (o.name == kAll)
     fields.Error("name", "a Pi-hole cannot be called 'all': that is the scope of all Pi-holes together");
   return o;

@@ -96,6 +96,16 @@ std::vector<CoverageGap> CoverageGapsOf(const Piholes& piholes) {
   return gaps;
 }
 
+std::vector<std::string> SummaryOf(const PiholesOptions& options) {
+  std::vector<std::string> lines;
+  for (auto& pihole : options.piholes)
+    lines.push_back("Pi-hole " + pihole.name + ": DNS " + ToText({pihole.dns.host, pihole.dns.port}) +
+                    (pihole.api.mode == ApiMode::kOff ? "" : "; API " + HostPortOf(pihole.api.url)));
+  for (auto& route : options.routes)
+    lines.push_back("route " + route.name + ": DNS " + ToText({route.dns.host, route.dns.port}));
+  return lines;
+}
+
 BoardPointer MakeBoard(const PiholesOptions& options) {
   const std::string installation = InstallationId().empty() ? RandomLetters() : InstallationId();
   return std::make_shared<PiholesBoard>(Piholes(options, installation), PiholesRenderer());
@@ -107,5 +117,7 @@ absl::StatusOr<std::vector<Group>> LoadPiholes(Fields& config, const std::vector
   auto options = ReadPiholes(config);
   if (!options.ok()) return options.status();
   const BoardPointer board = BoardFor(running, kGroup, *options, MakeBoard);
-  return std::vector{GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf)};
+  Group group = GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf);
+  group.summary = SummaryOf(*options);
+  return std::vector{group};
 }

@@ -35,7 +35,7 @@ std::vector<HaproxyOptions> ReadHaproxies(Fields& cluster) {
     o.rw_proxy = fields.String("rw_proxy", std::string(kUsualWriteProxy));
     o.ro_proxy = fields.String("ro_proxy", std::string(kUsualReadProxy));
     o.http.tls = ReadTls(fields);
-    o.http.user = fields.String("user");
+    o.http.user = ReadUserWithPassword(fields);
     o.http.password = fields.Secret("password");
     all.push_back(std::move(o));
   }
@@ -57,7 +57,7 @@ EtcdOptions ReadEtcd(Fields fields, const std::string& name) {
   if (!space.ends_with('/')) space += '/';
   o.prefix = space + fields.String("scope", name) + '/';
   o.http.tls = ReadTls(fields);
-  o.http.user = fields.String("user");
+  o.http.user = ReadUserWithPassword(fields);
   o.http.password = fields.Secret("password");
   return o;
 }

@@ -182,6 +182,24 @@ std::vector<Target> TargetsOf(const BoardPointer& board) {
   });
 }
 
+std::vector<std::string> SummaryOf(const DataSetOptions& options) {
+  const auto address_of = [](const auto& server) {
+    return server.host.empty() ? "libpq's default" : ToText({server.host, server.port});
+  };
+  const auto route_of = [&](const RouteOptions& route) {
+    return (route.kind == RouteKind::kReadWrite ? "rw " : "ro ") + address_of(route);
+  };
+  return TextsOf(options.sites, [&](const SiteOptions& site) {
+    return SummaryLine("cluster " + options.name + (site.name == "local" ? "" : " at site " + site.name),
+                       {{"Patroni", TextsOf(site.patroni, HostPortOf)},
+                        {"members", TextsOf(site.members, address_of)},
+                        {"routes", TextsOf(site.routes, route_of)},
+                        {"HAProxy", TextsOf(site.haproxies, &HaproxyOptions::name)},
+                        {"PgBouncer", TextsOf(site.poolers, address_of)},
+                        {"etcd", TextsOf(site.etcd.endpoints, HostPortOf)}});
+  });
+}
+
 }  // namespace
 
 std::shared_ptr<DataSetBoard> MakeBoard(DataSetOptions options) {
@@ -197,6 +215,7 @@ absl::StatusOr<std::vector<Group>> LoadGroups(Fields& config, const std::vector<
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf));
     groups.back().unmatched = [board] { return board->With(SitesWithoutMember); };
+    groups.back().summary = SummaryOf(options);
   }
   return groups;
 }

@@ -194,6 +194,16 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
   return probes;
 }
 
+std::string SummaryOf(const DeploymentConfig& options) {
+  const auto address_of = [](const auto& server) { return ToText(HostPort{server.host, server.port}); };
+  const auto route_of = [&](const auto& route) { return route.first + " at " + address_of(route.second); };
+  return SummaryLine("deployment " + options.name, {{"Sentinels", TextsOf(options.sentinels, address_of)},
+                                                    {"servers", TextsOf(options.servers, address_of)},
+                                                    {"masters", {options.masters.begin(), options.masters.end()}},
+                                                    {"routes", TextsOf(options.routes, route_of)},
+                                                    {"sites", TextsOf(options.sites, &Site::name)}});
+}
+
 BoardPointer MakeBoard(const DeploymentConfig& options) {
   return std::make_shared<DeploymentBoard>(Deployment(options), kDeploymentRenderer);
 }
@@ -211,6 +221,7 @@ absl::StatusOr<std::vector<Group>> LoadDeployments(Fields& config,
     const BoardPointer board = BoardFor(running, options.name, options, MakeBoard);
     groups.push_back(GroupOf(options.name, board, TargetsOf, ProbesOf, CoverageGapsOf, options));
     groups.back().unmatched = [board] { return board->With(UnmatchedSitesOf); };
+    groups.back().summary = {SummaryOf(options)};
   }
   return groups;
 }

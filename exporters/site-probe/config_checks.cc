@@ -73,6 +73,8 @@ void ReadHeaders(Fields fields, HttpCheck& http) {
       fields.Error(name, "cannot be set here");
     else if (value.find_first_of(std::string_view("\r\n\0", 3)) != value.npos)
       fields.Error(name, "has more than one line");
+    else if (fields.IsLeftEmpty(name))
+      continue;
     else if (lower == "host")
       ReadHostHeader(fields, name, http);
     else
@@ -219,7 +221,7 @@ HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& de
     if (!http.proxy) fields.Error("use_proxy", "needs the key 'proxy' at the top of the file");
   }
   http.user_agent = fields.Confidential("user_agent");
-  http.user = fields.String("user");
+  http.user = ReadUserWithPassword(fields);
   http.password = fields.Secret("password");
   if (http.user.empty() != http.password.empty())
     fields.Error(http.user.empty() ? "password" : "user", "basic authentication needs both user and password");

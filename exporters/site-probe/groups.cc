@@ -131,6 +131,31 @@ std::vector<CoverageGap> CoverageGapsOf(const Sites& sites) {
   return gaps;
 }
 
+// There may be thousands of checks.
+std::vector<std::string> NamesOfChecks(const std::vector<CheckOptions>& checks) {
+  constexpr std::size_t kMaxNames = 10;
+  std::vector<std::string> names = TextsOf(checks, &CheckOptions::name);
+  if (names.size() <= kMaxNames) return names;
+  names.resize(kMaxNames - 1);
+  names.push_back("and " + std::to_string(checks.size() - names.size()) + " more");
+  return names;
+}
+
+std::vector<std::string> SummaryOf(const SitesOptions& options) {
+  std::vector<std::string> lines;
+  const auto resolver_of = [](auto& one) { return one.name + " at " + ToText({one.server.host, one.server.port}); };
+  if (!options.sites.empty())
+    lines.push_back(
+        SummaryLine("public name " + options.record, {{"resolvers", TextsOf(options.resolvers, resolver_of)}}));
+  for (auto& site : options.sites)
+    lines.push_back(SummaryLine(
+        "site " + site.name + (site.name == options.observer_site ? " (this exporter's)" : ""),
+        {{"addresses", site.addresses}, {"machines", site.machines}, {"checks", NamesOfChecks(site.checks)}}));
+  if (!options.checks.empty()) lines.push_back("checks: " + Join(NamesOfChecks(options.checks), ", "));
+  if (!options.anchors.empty()) lines.push_back("anchors: " + Join(NamesOfChecks(options.anchors), ", "));
+  return lines;
+}
+
 std::shared_ptr<SitesBoard> MakeBoard(const SitesOptions& options) {
   return std::make_shared<SitesBoard>(Sites(options), SnapshotRenderer<Sites>(ExportMetrics, StatusReport, Events));
 }
@@ -147,5 +172,7 @@ absl::StatusOr<std::vector<Group>> LoadSites(Fields& config, const std::vector<G
   for (auto& site : options->sites) PreloadCas(site.checks);
   PreloadCas(options->checks);
   const auto board = BoardFor(running, kGroup, *options, MakeBoard);
-  return std::vector{GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf)};
+  Group group = GroupOf(kGroup, board, TargetsOf, ProbesOf, CoverageGapsOf);
+  group.summary = SummaryOf(*options);
+  return std::vector{group};
 }

@@ -75,15 +75,15 @@ TEST(App, SaysWhatAConfigurationWatchesAndWhatItAnswers) {
       refused(Words({"--check-config=connect", "--config.file=" + directory / "refused.yml"}));
   EXPECT_EQ(watched.Await(), 0);
   EXPECT_EQ(watched.Out(),
-            "  test  a\n  test  b\n"
+            "  a\n  b\n"
             "the configuration is valid; --check-config=connect also queries the servers\n");
   EXPECT_EQ(asked.Await(), 0);
   EXPECT_EQ(asked.Out(),
-            "  test  a: ok\n  test  b: ok\n  test  discovered: ok\n"
+            "  a\n  b\n\n  test  a: ok\n  test  b: ok\n  test  discovered: ok\n"
             "  It works\n3 of 3 targets are ok: the configuration is valid\n");
   EXPECT_EQ(refused.Await(), 1);
   EXPECT_EQ(refused.Out(),
-            "  test  a: wrong password\n  It works\n0 of 1 target is ok: the configuration is valid, but see the problems above\n");
+            "  a\n\n  test  a: wrong password\n  It works\n0 of 1 target is ok: the configuration is valid, but see the problems above\n");
 }
 
 TEST(App, SaysWhatItDidNotAskAndWhatFollows) {
@@ -93,10 +93,10 @@ TEST(App, SaysWhatItDidNotAskAndWhatFollows) {
   Process idle(Words({"--check-config=connect", "--config.file=" + directory / "idle.yml"})),
       down(Words({"--check-config=connect", "--config.file=" + directory / "down.yml"}));
   EXPECT_EQ(idle.Await(), 0);
-  EXPECT_EQ(idle.Out(), "  test  a: not polled\n  It works\n0 of 1 target is ok, 1 was not polled: the configuration is valid\n");
+  EXPECT_EQ(idle.Out(), "  a\n\n  test  a: not polled\n  It works\n0 of 1 target is ok, 1 was not polled: the configuration is valid\n");
   EXPECT_EQ(down.Await(), 1);
   EXPECT_EQ(down.Out(),
-            "  test  a: ok\n  It works\n1 of 1 target is ok: the configuration is valid, but see the problems above\n");
+            "  a\n\n  test  a: ok\n  It works\n1 of 1 target is ok: the configuration is valid, but see the problems above\n");
 }
 
 TEST(App, TheCheckFailsOnlyForTimeoutsThatLast) {
@@ -113,7 +113,7 @@ TEST(App, ReadsVariablesIfThereIsNoFile) {
   const Environment given = {{"TEST_TARGETS", " a$b, \"c\" ,"}, {"TEST_LINES", ""}};
   Process checked(Words({"--check-config"}), given);
   EXPECT_EQ(checked.Await(), 0);
-  EXPECT_TRUE(checked.Out().starts_with("  test  a$b\n  test  \"c\"\n")) << checked.Out();
+  EXPECT_TRUE(checked.Out().starts_with("  a$b\n  \"c\"\n")) << checked.Out();
 }
 
 TEST(App, DoesNotStartWithoutAGoodConfigurationOrAPort) {

@@ -172,7 +172,7 @@ absl::StatusOr<std::vector<Group>> Load(Fields& config, const std::vector<Group>
                                auto known = names;
                                if (discover && counter->discovered()) known.push_back("discovered");
                                return MakeProbes(known, counter, plan);
-                             }}};
+                             }, nullptr, nullptr, names}};
 }
 
 }  // namespace

@@ -147,6 +147,8 @@ absl::Status Bucket::ListObjects(const std::string& prefix, Reach reach, const V
 
 absl::Status Bucket::ForEach(const Visit& visit, const Deadline& deadline) {
   cut_names_ = 0;
+  subfolder_.clear();
+  bool has_match = false;
   // The folder of the latest plain base backup. Its label is listed before its data.
   std::optional<std::string> cluster;
   auto add = [&](S3Object& object) -> std::string {
@@ -161,6 +163,9 @@ absl::Status Bucket::ForEach(const Visit& visit, const Deadline& deadline) {
     std::optional<BackupFile> file;
     if (const auto match = MatchBackup(names_, name))
       file = ListedFile(std::move(name), object.bytes, object.modified, std::move(object.etag), *match);
+    else if (!has_match && subfolder_.empty())
+      subfolder_ = SubfolderOfBackup(names_, name);
+    has_match |= file.has_value();
     visit(file ? &*file : nullptr);
     return "";
   };
@@ -190,6 +195,8 @@ std::string Bucket::KeyOf(const std::string& name) const {
 
 std::string Bucket::Hint() const {
   const std::string& prefix = options_.prefix;
+  if (!subfolder_.empty() && subfolder_ != "/")
+    return "files that match `names` are in a subfolder; set `prefix` to '" + prefix + subfolder_ + "'";
   if (cut_names_ > 0) return "`prefix` needs a / at its end: '" + prefix + "/'";
   return prefix.starts_with('/') ? "`prefix` must not begin with a /: '" + prefix + "'" : "";
 }

@@ -46,6 +46,7 @@ class Bucket : public Source {
   std::string refusal_code_;  // Of the last request, as in S3Error.
   bool can_skip_ = true;      // The server supports start-after.
   int cut_names_ = 0;         // Names in the last listing that began with a slash after the prefix.
+  std::string subfolder_;     // The first of that listing below which a name would match.
   HttpClient client_;
   // The range that was fetched last. It is larger than one Read(), because each request takes time.
   std::string piece_;

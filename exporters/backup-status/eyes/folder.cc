@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <deque>
+#include <filesystem>
 
 #include "absl/strings/str_format.h"
 
@@ -53,6 +55,29 @@ std::string ClosedParentOf(const std::string& path) {
   const std::size_t last = path.find_last_not_of('/');
   for (std::size_t slash = path.find('/', 1); slash < last; slash = path.find('/', slash + 1))
     if (faccessat(AT_FDCWD, path.substr(0, slash).c_str(), X_OK, AT_EACCESS) != 0) return path.substr(0, slash);
+  return "";
+}
+
+// Returns a subfolder of `path` with a file that would match there, or "". The nearest folders are searched first,
+// because the search is bounded.
+std::string FindSubfolderWithBackup(const std::string& path, const FileNames& names) {
+  constexpr int kMaxEntries = 10'000;
+  int entries = 0;
+  for (std::deque<std::string> folders = {""}; !folders.empty(); folders.pop_front()) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(path + "/" + folders.front(), error), end; !error && entry != end;
+         entry.increment(error)) {
+      if (++entries > kMaxEntries) return "";
+      const std::string last = entry->path().filename();
+      const std::string name = folders.front() + last;
+      std::error_code ignored;
+      if (last.starts_with('.') || last == "lost+found" || entry->is_symlink(ignored)) continue;
+      if (entry->is_directory(ignored))
+        folders.push_back(name + "/");
+      else if (std::string subfolder = SubfolderOfBackup(names, name); !subfolder.empty())
+        return subfolder;
+    }
+  }
   return "";
 }
 
@@ -147,6 +172,9 @@ std::string Folder::Hint() const {
   if (has_named_folder_ && too_deep() == 0)
     return "`names` matches only folders without a base backup or a dump in directory format; to find the files in "
            "them, append a pattern such as '/*.dump'";
+  if (const std::string subfolder = FindSubfolderWithBackup(path_, names_); !subfolder.empty())
+    return "files that match `names` are in the subfolder '" + subfolder +
+           "'; append it to `directory`, or begin `names` with '**/'";
   if (folders_ == 0 || others_ + links_ > 0 || too_deep() > 0) return "";
   return "there are only folders, and `names` does not search them; use a pattern such as '**.sql.gz'";
 }

@@ -106,6 +106,7 @@ WhatIfAnswer EvaluateWhatIf(const CommandLine& command, const WhatIfOptions& opt
     if (std::any_of(snapshot.forecasts.begin(), snapshot.forecasts.end(),
                     [](auto& forecast) { return forecast.stale; }))
       answer.gaps.push_back("some forecasts are stale");
+    if (const std::string gap = SharedAddressGap(snapshot, "", {}); !gap.empty()) answer.gaps.push_back(gap);
   } else {
     AddServicesOfPeers(snapshot);
     if (command.prometheus.empty() && !command.Has("part"))

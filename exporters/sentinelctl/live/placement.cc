@@ -112,6 +112,26 @@ MachineIndex PlaceForecasts(Snapshot& snapshot) {
   return declared;
 }
 
+std::string SharedAddressGap(const Snapshot& snapshot, const std::string& name,
+                             const std::vector<ReportedForecast>& selected) {
+  const std::string wanted = NormalHost(name);
+  std::set<std::string> machines = {wanted};
+  for (const ReportedForecast& forecast : selected)
+    machines.insert({HostOf(forecast), NormalHost(forecast.machine_name)});
+  for (const ReportedForecast& forecast : snapshot.forecasts)
+    if (AsciiLower(forecast.site) == wanted) machines.insert(HostOf(forecast));
+  for (const MachineList& list : snapshot.machine_lists) {
+    const MachineIndex index(list);
+    if (const DeclaredMachine* named = index.Find(wanted)) machines.insert(named->name);
+    for (const DeclaredMachine& machine : list)
+      if (AsciiLower(machine.site) == wanted) machines.insert(machine.name);
+  }
+  for (const Unmatched& entry : snapshot.unmatched)
+    if (entry.kind == Unmatched::kMachineSharesAddress && (name.empty() || machines.contains(entry.name)))
+      return std::string(Trim(entry.text, "."));
+  return "";
+}
+
 std::string MachineGap(const Snapshot& snapshot) {
   const auto is_empty = [](const MachineList& list) { return list.empty(); };
   const auto is_unplaced = [&](const ReportedForecast& forecast) {

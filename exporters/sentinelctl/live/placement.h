@@ -14,6 +14,10 @@ std::string HostOf(const ReportedForecast& forecast);
 // Applies the machines that any exporter declares to the forecasts of all, and returns these machines.
 MachineIndex PlaceForecasts(Snapshot& snapshot);
 
+// Returns why the servers of the machine or site `name`, or of the `selected` forecasts, may have been placed on
+// another machine, or "". Without a name, every machine counts. It needs PlaceForecasts() first.
+std::string SharedAddressGap(const Snapshot& snapshot, const std::string& name,
+                             const std::vector<ReportedForecast>& selected);
 // Returns why the forecasts for any machine may leave out a server, or "". It needs PlaceForecasts() first.
 std::string MachineGap(const Snapshot& snapshot);
 // The same for the forecasts for one site.

@@ -5,6 +5,7 @@
 #include <thread>
 #include <tuple>
 
+#include "common/endpoint/address_claims.h"
 #include "common/endpoint/host_port.h"
 #include "common/system/errors.h"
 
@@ -46,11 +47,24 @@ Reporter SilentReporterAt(const std::string& url) {
   return reporter;
 }
 
+// Exporters compare their machines only if they are peers, and older ones do not do so at all.
+void AddConflicts(const std::string& url, const std::vector<MachineList>& earlier, PeerReports& reports) {
+  std::vector<Unmatched> found = ConflictsIn(reports.declared_machines);
+  for (const MachineList& list : earlier)
+    std::ranges::move(ConflictsBetween(list, reports.declared_machines, url), std::back_inserter(found));
+  std::set<std::string> machines;
+  for (const Unmatched& entry : reports.unmatched)
+    if (entry.kind == Unmatched::kMachineSharesAddress) machines.insert(entry.name);
+  for (Unmatched& entry : found)
+    if (machines.insert(entry.name).second) reports.unmatched.push_back(std::move(entry));
+}
+
 }  // namespace
 
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot) {
   snapshot.reporters.push_back(ReporterAt(url, reports));
   if (reports.reports.empty()) snapshot.gaps.push_back(url + " reports no service");
+  AddConflicts(url, snapshot.machine_lists, reports);
   snapshot.machine_lists.push_back(std::move(reports.declared_machines));
   std::ranges::move(reports.peer_forecasts, std::back_inserter(snapshot.peer_forecasts));
   snapshot.silent_peers.insert(reports.silent_peers.begin(), reports.silent_peers.end());

@@ -143,6 +143,8 @@ Selection SelectForecasts(Snapshot snapshot, const std::string& name, bool part_
   if (means_machine && !means_site && named == nullptr)
     if (const auto machines = DeclaredMachinesOf(parts); machines.size() > 1)
       selection.gap = "there is a " + name + " on each of " + Joined(machines) + "; name one machine";
+  if (const std::string gap = part_only ? "" : SharedAddressGap(snapshot, name, wholes); !gap.empty())
+    selection.gap = gap;
   if (selection.gap.empty() && means_site) selection.gap = SiteGap(snapshot, name);
   if (selection.gap.empty() && means_machine && (named != nullptr || !wholes.empty()))
     selection.gap = MachineGap(snapshot);

@@ -268,7 +268,8 @@ TEST(Bucket, AWrongPrefixGetsAHint) {
   EXPECT_THAT(std::string(Looked(s3, "orders").message()), HasSubstr("needs a / at its end: 'orders/'"));
   for (std::string prefix : {"/orders", "/orders/", "/"})
     EXPECT_THAT(std::string(Looked(s3, prefix).message()), HasSubstr("must not begin with a /")) << prefix;
-  EXPECT_THAT(std::string(Looked(s3, "").message()), HasSubstr("3 have other names"));
+  EXPECT_THAT(std::string(Looked(s3, "").message()), HasSubstr("set `prefix` to 'orders/'"));
+  EXPECT_THAT(std::string(Looked(s3, "ord").message()), HasSubstr("set `prefix` to 'orders/'"));
   EXPECT_THAT(std::string(Looked(s3, "other/").message()), HasSubstr("1 has another name"));
 }
 
