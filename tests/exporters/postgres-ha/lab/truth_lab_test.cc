@@ -97,6 +97,19 @@ TEST_F(TruthLab, FailoverAfterTheLossOfTheLeader) {
   EXPECT_EQ(exporter->ExpectSwift().code, 200);
 }
 
+// The forecast campaigns start a new exporter for each failure, so they cannot see what an earlier one leaves behind.
+TEST_F(TruthLab, FormerLeaderCanTakeOverOnceItHasRejoined) {
+  auto killed = Killed(leader);
+  exporter->Await(60, "the standby has taken over",
+                  [&](const Page& p) { return p.Is("ha_failovers_total", With("kind", "failover"), 1); });
+  writer->Stop();
+  killed.End();
+  lab.AwaitHealthy();
+  exporter->Await(90, "the next failover would be automatic", [&](const Page& p) {
+    return p.Is("ha_without", {{"by", "part"}, {"gone", replica}, {"after", "takes_over"}}, 1);
+  });
+}
+
 // The standby lacks the last ones when the leader dies, and nobody else wrote anything.
 TEST_F(TruthLab, HeartbeatsOfAnotherExporterAreNoLoss) {
   writer->Stop();

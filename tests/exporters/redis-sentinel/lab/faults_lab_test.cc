@@ -110,6 +110,22 @@ TEST_F(RedisFaultsLab, AMasterThatIsKilledIsOneOutageAndOneFailover) {
   killed.End();
 }
 
+// The forecast campaigns start a new exporter for each failure, so they cannot see what an earlier one leaves behind.
+TEST_F(RedisFaultsLab, AFormerMasterCanTakeOverOnceItHasRejoined) {
+  RedisExporter exporter;
+  exporter.AwaitHealthy();
+  RedisFault killed("kill", "start", lab.Master());
+  exporter.Await(30, "another master",
+                 [](const Page& p) { return Total(p, "ha_failovers_total", {{"kind", "failover"}}) == 1; });
+  killed.End();
+  lab.Do("wait");
+  const Labels forecast = Scope({{"by", "part"}, {"gone", lab.Address(lab.Master())}, {"after", "takes_over"}});
+  exporter.Await(60, "either replica would be promoted automatically", [&](const Page& p) {
+    return p.Is("redis_sentinel_eligible_replicas", {{"master_name", "mymaster"}}, 2) &&
+           p.Is("ha_without", forecast, 1);
+  });
+}
+
 // The old master goes on taking writes for some ten seconds: no outage, but two masters.
 TEST_F(RedisFaultsLab, AFailoverThatWasAskedForIsASwitchoverWithTwoMasters) {
   RedisExporter exporter;
