@@ -65,6 +65,12 @@ EXPECTED = {
     "both-sites-one-back": [Page("SitesDown", "No site serves the public name", 15)],
     "second-site-lost": [SITE_DOWN, Page("SitesDown", "No site serves the public name", 15, 240)],
 }
+# All the tickets that these incidents open. A new alert must not add one to an ordinary failover unnoticed.
+TICKETS = {
+    "leader-killed": {"PostgresFailover", "PostgresReadRouteDown"},
+    "etcd-majority-lost": {"PostgresRtoMissed", "SiteCertificateExpiring"},  # The lab's certificates are short-lived.
+    "redis-master-killed": {"RedisFailover", "RedisReplicaMissing"},
+}
 # Without inhibit rules, each critical alert pages. Incidents that PLAIN_ROUTE omits send the same pages as above.
 SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "PostgresNoLeader", "RedisNoMaster"]
 PLAIN_ROUTE = {
