@@ -13,13 +13,12 @@ class Program(Exporter):
         super().__init__(loopback(lab.files), program, config, keeps_state=False, **options)
 
 
-def sites(lab, read_route=True):
+def sites(lab):
     """Returns the configuration's `clusters`, with everything in the lab that can be monitored."""
     etcd = "', '".join(lab["ETCD_URLS"].split(","))
-    reads = f", ro: '127.0.0.1:{lab['HAPROXY_RO_PORT']}'" if read_route else ""
     return [
         f"{{name: sentinel, site: on-premise, patroni: ['{lab['PG1_PATRONI_URL']}'],"
-        f" routes: {{rw: '127.0.0.1:{lab['HAPROXY_RW_PORT']}'{reads}}},"
+        f" routes: {{rw: '127.0.0.1:{lab['HAPROXY_RW_PORT']}', ro: '127.0.0.1:{lab['HAPROXY_RO_PORT']}'}},"
         f" haproxy: [{{url: 'unix:{lab['HAPROXY_SOCKET']}'}}],"
         f" etcd: {{endpoints: ['{etcd}'], watch: true, scope: {lab['SCOPE']}}}}}",
         f"{{name: sentinel, site: cloud, patroni: ['{lab['PGC1_PATRONI_URL']}']}}"]
