@@ -65,7 +65,7 @@ std::string AliasSentence(const MachineEntry& alias, const DeclaredMachine& mach
 // releases accepted in any case is only a warning, so that the exporter still starts.
 void CheckOverlaps(const MachineList& machines, std::vector<Fields> entries) {
   const MachineIndex index(machines, HostName());
-  std::set<std::size_t> refused;
+  std::set<std::size_t> in_conflict;
   for (const Overlap& overlap : OverlapsIn(machines)) {
     Fields& fields = entries.at(overlap.machine);
     const std::string_view key =
@@ -81,11 +81,11 @@ void CheckOverlaps(const MachineList& machines, std::vector<Fields> entries) {
       fields.Error(key, ConflictText(machines, overlap));
     else if (overlap.kind == Overlap::kAmbiguous)
       fields.Warn(key, ConflictText(machines, overlap));
-    if (overlap.kind == Overlap::kPrefixLength) refused.insert({overlap.machine, overlap.other_machine});
+    if (overlap.IsConflict()) in_conflict.insert({overlap.machine, overlap.other_machine});
   }
   for (std::size_t i = 0; i < machines.size(); ++i)
     for (const std::string& address : machines.at(i).addresses)
-      if (HasHostBits(address) && !refused.contains(i))
+      if (HasHostBits(address) && !in_conflict.contains(i))
         entries.at(i).Warn("addresses", "'" + address + "' means its whole network. For one address, write " +
                                             address.substr(0, address.find('/')));
 }

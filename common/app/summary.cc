@@ -43,7 +43,7 @@ std::vector<std::string> MachineSummary(const std::vector<Report>& reports) {
   for (const Overlap& overlap : OverlapsIn(machines)) {
     if (overlap.kind == Overlap::kContainers) containers.insert(overlap.address);
     if (overlap.kind == Overlap::kNested)
-      nested.push_back(overlap.address + " means " + machines.at(overlap.machine).written_name +
+      nested.push_back(overlap.address + " belongs to machine " + machines.at(overlap.machine).written_name +
                        ", although it lies in " + overlap.other_address + " of " +
                        machines.at(overlap.other_machine).written_name);
   }
