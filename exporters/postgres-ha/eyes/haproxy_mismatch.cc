@@ -27,8 +27,8 @@ absl::Status WhyNotCompared(const HaproxyOptions& haproxy, const std::string& si
   if (compared && !(other_proxy_has_members && (lacks_rw || lacks_ro))) return absl::OkStatus();
   if (unmatched && !compared)
     return absl::FailedPreconditionError(
-        haproxy.url + ": server '" + unmatched->server + "' is not a known member" +
-        (unmatched->address.empty() ? "; 'stats show-legends' in HAProxy's configuration shows addresses" : ""));
+        haproxy.url + ": server '" + unmatched->server + "' is not a known member; name each server like its member" +
+        (unmatched->address.empty() ? ", or show its address with 'stats show-legends'" : ""));
   const std::string names = Abbreviate("'" + Join({proxies.begin(), proxies.end()}, "', '") + "'", 200);
   const bool lacks_both = !compared || (lacks_rw && lacks_ro);
   const std::string missing = lacks_both ? haproxy.rw_proxy + "' or '" + haproxy.ro_proxy

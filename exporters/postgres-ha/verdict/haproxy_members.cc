@@ -29,6 +29,8 @@ Members::const_iterator MemberOf(const HaproxyServer& server, const std::string&
   auto best = members.end();
   int best_fit = 0;
   for (auto it = members.begin(); it != members.end(); ++it) {
+    // Sites often share one haproxy.cfg, which then names containers that only the other site has.
+    if (server.status == "MAINT (resolution)" && it->first.site != site) continue;
     int fit = FitOf(server, it->first, it->second);
     if (fit > 0 && it->first.site == site) ++fit;
     if (fit <= best_fit) continue;

@@ -236,6 +236,13 @@ TEST(HaproxyMismatch, IsAbsentWhileTheRoleIsUnknown) {
   EXPECT_EQ(board.Value(1, {"server_up", "unheard-of"}), "1");
 }
 
+TEST(HaproxyMismatch, AContainerThatOnlyTheOtherSiteHasIsNoMember) {
+  Board board;
+  EXPECT_EQ(board.Mismatch(Server("replicas", "pgc1", "MAINT (resolution)")), "absent");
+  EXPECT_EQ(board.Mismatch(Server("replicas", "pg2", "MAINT (resolution)")), "1");
+  EXPECT_EQ(board.Mismatch(Server("replicas", "pgc1", "DOWN")), "1");
+}
+
 TEST(HaproxyMismatch, ThePrimaryMayReadWhereThatIsConfigured) {
   Board board;
   board.options.sites[0].read_only_accepts_primary = true;
@@ -310,7 +317,7 @@ TEST(HaproxyMismatch, SaysWhyNothingIsCompared) {
   EXPECT_EQ(why({}), "");
   EXPECT_THAT(why({Server("postgres_write", "pg1", "UP"), Server("web", "a", "UP")}),
               HasSubstr("no backend is called 'primary' or 'replicas', but 'postgres_write', 'web'"));
-  EXPECT_THAT(why({Server("primary", "db7", "UP")}), HasSubstr("'db7' is not a known member; 'stats show"));
+  EXPECT_THAT(why({Server("primary", "db7", "UP")}), HasSubstr("'db7' is not a known member; name each server"));
   // One name is wrong: nobody would compare that port.
   const std::vector<HaproxyServer> both = {Server("master", "pg1", "UP"), Server("replicas", "pg1", "UP")};
   EXPECT_THAT(why(both), HasSubstr("no backend is called 'primary', but 'master', 'replicas': set rw_proxy"));
