@@ -24,7 +24,7 @@ BACKUPS = "/var/backups/sentinel/postgres"
 VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.0.1:9999/ticket",
           "POSTGRES_EXPORTER_PASSWORD": "'exporter $ecret #1'", "REDIS_PASSWORD": "redis-secret",
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
-          "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
+          "HAPROXY_STATS_PORT": "7000", "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
 TUNNEL_PORT = 51820
 TUNNEL = """
 [Interface]
@@ -59,7 +59,6 @@ class Site:
         project = shutil.copytree(HERE / "project", self.home / "project")
         if name == "cloud":
             replace_in(project / "patroni.yml", "# In the cloud: ", "")
-            replace_in(project / "haproxy.cfg", "  server postgres-replica", "#")
             replace_in(project / "prometheus/prometheus.yml", "on-premise", name)
             self.host.run("sh", "-c", "mkdir -p ~/.docker && ln -s /opt/cli-plugins ~/.docker/")
         (project / "prometheus/prometheus.yml").rename(project / f"prometheus/prometheus-{name}.yml")

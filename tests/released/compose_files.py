@@ -54,6 +54,8 @@ def upgrade_faults(release, site, values, keeps_config, build, scratch):
     for name, service in services.items():
         if name.startswith("sentinel-") and (checked := after.check_config(service, build)).returncode:
             yield f"{name} refuses its configuration: {checked.stderr.strip()}"
+        elif name == "sentinel-postgres-ha" and "HAProxy 10.0.0.2:7000" not in checked.stdout:
+            yield f"{name} no longer reads HAProxy's statistics"
 
 
 def faults(release, build):

@@ -59,7 +59,7 @@ def read_env() -> Env:
     address = given.get(SITE_ADDRESSES.get(given.get("SITE", ""), ""), "")
     prometheus = "http://prometheus:9090" if given.get("PROMETHEUS_DIRECTORY") else f"http://{address}:{PROMETHEUS_PORT}"
     defaults = {"LISTEN_ADDRESS": address, "PROMETHEUS_FILE": "prometheus.yml", "PROMETHEUS_URL": prometheus}
-    values = {"HAPROXY_STATS_PORT": "7000"} | given | {name: value for name, value in defaults.items() if not given.get(name)}
+    values = given | {name: value for name, value in defaults.items() if not given.get(name)}
     return Env(values, lines)
 
 

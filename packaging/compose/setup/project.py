@@ -90,6 +90,10 @@ def own_containers(env: Env, project: Json, running: list[Json]) -> list[Json]:
             if file_of(env, name).is_file() and not _is_part_of(file_of(env, name), file_of(env, ".env")):
                 raise refusal(f"{label(container, 'service')} was started with --env-file. From now on leave that out, and put "
                               f"the lines of {name} into {settings}")
+    for container in containers:
+        networks = container["NetworkSettings"]["Networks"]
+        if label(container, "service") == f"{env['REDIS_SENTINEL']}-1" and env["NETWORK"] not in networks:
+            raise Refusal(env.message("NETWORK", f"the Sentinels are in {' and '.join(networks)}") + "\nNothing was changed.")
     return containers
 
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from env import Env, Mistakes
 
 SECRETS = ("POSTGRES_EXPORTER_PASSWORD", "REDIS_PASSWORD", "SENTINEL_PASSWORD", "PIHOLE_PASSWORD", "S3_ACCESS_KEY", "S3_SECRET_KEY",
-           "PAGE_URL", "TICKET_URL")
+           "HAPROXY_STATS_PASSWORD", "PAGE_URL", "TICKET_URL")
 QUOTED = r"""('([^'\\]|\\.)*'|"([^"\\]|\\.)*")\s*(#.*)?"""
 IN_SINGLE_QUOTES = "put the value in single quotes"
 
