@@ -163,11 +163,12 @@ bool PrintMatching(const Scraper& scraper, const Peers& peers, const std::vector
     if (printed.insert(entry.text).second) PrintIndented(2, (is_error ? "Error: " : "Warning: ") + entry.text);
     if (lacks_server) undecided.erase(entry.name);
   }
-  if (const auto stopped = StoppedPeers(peers.Known()); !stopped.empty())
-    PrintIndented(2, stopped.size() == peers.Known().size()
-                         ? "The peers are not running yet."
-                         : "These peers are not running yet: " + Join(stopped, ", "));
-  else if (!undecided.empty())
+  const std::vector<std::string> stopped = StoppedPeers(peers.Known());
+  const bool are_all_stopped = !stopped.empty() && stopped.size() == peers.Known().size();
+  if (!stopped.empty())
+    PrintIndented(2, are_all_stopped ? "The peers are not running yet."
+                                     : "These peers are not running yet: " + Join(stopped, ", "));
+  if (!undecided.empty() && !are_all_stopped)
     PrintIndented(2, "Warning: No server was found on " + Joined({undecided.begin(), undecided.end()}) +
                          ". Correct the addresses under machines, or list the exporter that has one under peers.");
   return !has_error;

@@ -10,6 +10,7 @@
 namespace {
 
 constexpr Duration kMachineNamesInterval = std::chrono::minutes(1);
+constexpr Duration kMachineNamesRetry = std::chrono::seconds(3);
 constexpr Duration kMachineNamesTimeout = std::chrono::seconds(2);
 
 // A name that does not resolve is no fault, because it may be that of a container on another host.
@@ -18,21 +19,31 @@ class MachineNamesEye : public Collector {
   explicit MachineNamesEye(std::shared_ptr<ConflictBoard> board) : board_(std::move(board)) {}
 
   Next Look(const Deadline& deadline) override {
-    const MachineIndex index(DeclaredMachines(), HostName());
-    const std::vector<std::string> names = NamesToResolve(index.machines());
-    std::map<std::string, std::vector<std::string>> addresses_by_name;
-    // Each name has its share of the time, and a lookup that takes longer is ready for the next poll.
-    auto remaining = std::ssize(names);
-    for (const std::string& name : names)
-      if (auto addresses = Resolve(name, deadline.AtMost(deadline.Left() / remaining--)); addresses.ok())
-        addresses_by_name[name] = *std::move(addresses);
-    const std::vector<Unmatched> conflicts = ConflictsOfNames(index, addresses_by_name);
+    const MachineList machines = DeclaredMachines();
+    const bool is_complete = ContinueRound(NamesToResolve(machines), deadline);
+    const std::vector<Unmatched> conflicts = ConflictsOfNames(machines, addresses_by_name_);
     LogNewConflicts(conflicts, board_->With([&](auto& known) { return std::exchange(known, conflicts); }));
-    return {absl::OkStatus(), Clock::now() + kMachineNamesInterval};
+    return {absl::OkStatus(), Clock::now() + (is_complete ? kMachineNamesInterval : kMachineNamesRetry)};
   }
 
  private:
+  // Stops at the first timeout, because each unanswered lookup holds a thread. The next call begins after that name.
+  // Returns whether the round has ended with a response for every name.
+  bool ContinueRound(const std::vector<std::string>& names, const Deadline& deadline) {
+    const bool is_new_round = next_ == 0;
+    while (next_ < names.size()) {
+      const std::string& name = names.at(next_++);
+      const auto addresses = Resolve(name, deadline);
+      if (absl::IsDeadlineExceeded(addresses.status())) return false;
+      addresses_by_name_[name] = addresses.value_or(std::vector<std::string>());
+    }
+    next_ = 0;
+    return is_new_round;
+  }
+
   const std::shared_ptr<ConflictBoard> board_;
+  std::map<std::string, std::vector<std::string>> addresses_by_name_;
+  std::size_t next_ = 0;
 };
 
 }  // namespace

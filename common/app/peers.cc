@@ -8,6 +8,7 @@
 #include "common/config/server.h"
 #include "common/endpoint/address_claims.h"
 #include "common/http/client.h"
+#include "common/log.h"
 #include "common/system/errors.h"
 
 using namespace std::chrono_literals;
@@ -114,7 +115,9 @@ absl::StatusOr<std::vector<Group>> Peers::Load(const Exporter& exporter, Fields&
   const PeerOptions options = ReadPeers(shared.peers);
   auto groups = exporter.load(config, running);
   if (!groups.ok()) return groups;
-  aliases_ = shared.aliases;
+  if (std::exchange(aliases_, shared.aliases) != shared.aliases)
+    for (const std::string& alias : aliases_)
+      Log(Level::kInfo, "an entry of machines is an alias", {{"effect", alias}});
   ApplySharedKeys(std::move(shared));
   const OwnConflicts conflicts{.declared = ConflictsIn(DeclaredMachines())};
   conflicts_.With([&](OwnConflicts& current) { current = conflicts; });

@@ -7,6 +7,7 @@
 #include "common/endpoint/host_port.h"
 #include "common/forecast/differences.h"
 #include "common/net/net.h"
+#include "common/text/strings.h"
 
 namespace {
 
@@ -40,13 +41,14 @@ MachineEntry ReadMachine(Fields fields) {
   return {std::move(fields), name, std::move(machine)};
 }
 
-// An entry that is only a name means the machine that has this address. Several ports of one host mean one machine.
-// Returns that machine's entry, or null.
+// An entry that is only an IP address means the machine that has this address. Several ports of one host mean one
+// machine. Returns that machine's entry, or null.
 const MachineEntry* EntryMeantBy(const MachineEntry& entry, const std::vector<MachineEntry>& all) {
   if (!entry.machine.addresses.empty()) return nullptr;
   const auto is_same = [&](const std::string& address) { return IsSameAddress(address, entry.machine.name); };
   for (const MachineEntry& other : all)
-    if (std::ranges::any_of(other.machine.addresses, is_same)) return &other;
+    if (IsNumeric(std::string(Trim(entry.machine.name, "[]"))) && std::ranges::any_of(other.machine.addresses, is_same))
+      return &other;
   if (!entry.HasPort()) return nullptr;
   for (const MachineEntry& other : all) {
     const bool takes_precedence = !other.HasPort() || !other.machine.addresses.empty() || &other < &entry;
@@ -63,7 +65,8 @@ std::string AliasSentence(const MachineEntry& alias, const DeclaredMachine& mach
 
 // Several machines may have the same container name or network, if one of them is the exporter's own. What earlier
 // releases accepted in any case is only a warning, so that the exporter still starts.
-void CheckOverlaps(const MachineList& machines, std::vector<Fields> entries) {
+// Returns the machines whose prefix length is part of a conflict.
+std::set<std::size_t> CheckOverlaps(const MachineList& machines, std::vector<Fields>& entries) {
   const MachineIndex index(machines, HostName());
   std::set<std::size_t> in_conflict;
   for (const Overlap& overlap : OverlapsIn(machines)) {
@@ -81,13 +84,23 @@ void CheckOverlaps(const MachineList& machines, std::vector<Fields> entries) {
       fields.Error(key, ConflictText(machines, overlap));
     else if (overlap.kind == Overlap::kAmbiguous)
       fields.Warn(key, ConflictText(machines, overlap));
-    if (overlap.IsConflict()) in_conflict.insert({overlap.machine, overlap.other_machine});
+    const bool is_about_prefix = HasHostBits(overlap.address) || HasHostBits(overlap.other_address);
+    if (is_about_prefix) in_conflict.insert({overlap.machine, overlap.other_machine});
   }
-  for (std::size_t i = 0; i < machines.size(); ++i)
-    for (const std::string& address : machines.at(i).addresses)
-      if (HasHostBits(address) && !in_conflict.contains(i))
-        entries.at(i).Warn("addresses", "'" + address + "' means its whole network. For one address, write " +
-                                            address.substr(0, address.find('/')));
+  return in_conflict;
+}
+
+// `ip address` shows a host's address with the length of its network, whose other hosts are not this machine. The
+// address of a bridge does stand for the containers behind it.
+void DropPrefixLengths(DeclaredMachine& machine, Fields& fields) {
+  for (std::string& address : machine.addresses) {
+    if (!HasHostBits(address)) continue;
+    const std::string given = address;
+    if (!LooksLikeContainer(address)) address.resize(address.find('/'));
+    fields.Warn("addresses", "'" + given + "' is taken for " +
+                                 (address == given ? "its whole network" : "one address") +
+                                 ". Write an address without a prefix length, and a network by its first address.");
+  }
 }
 
 MachineList ReadMachines(const std::vector<Fields>& list, std::vector<std::string>& aliases) {
@@ -107,7 +120,9 @@ MachineList ReadMachines(const std::vector<Fields>& list, std::vector<std::strin
     machines.push_back(entry.machine);
     kept.push_back(entry.fields);
   }
-  CheckOverlaps(machines, std::move(kept));
+  const std::set<std::size_t> in_conflict = CheckOverlaps(machines, kept);
+  for (std::size_t i = 0; i < machines.size(); ++i)
+    if (!in_conflict.contains(i)) DropPrefixLengths(machines.at(i), kept.at(i));
   return machines;
 }
 

@@ -176,6 +176,7 @@ class YamlBuilder : public YAML::EventHandler {
       const std::string secret = config_internal::MissingSecretIn(written);
       node.lacks_secret = !secret.empty();
       node.missing_variable = node.lacks_secret ? secret : std::string(expanded.status().message());
+      node.is_only_variable = written == "${?" + node.missing_variable + "}";
       return;
     }
     if (!expanded.ok()) return document_.Add(node.line, node.column, std::string(expanded.status().message()));

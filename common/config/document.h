@@ -20,6 +20,7 @@ struct ConfigOmission {
   std::string what = {};  // The name of the item. In a document, it is the whole phrase: "machine db1".
   bool is_unnamed = false;
   bool is_secret = false;  // Only secrets are missing from the item.
+  bool is_whole_value = false;  // The variable is.
   int cause_line = 0, cause_column = 0;  // Of the variable.
 };
 
@@ -40,6 +41,7 @@ struct ConfigNode {
 
   std::string missing_variable;              // kNull, because this ${?NAME} has no value
   bool lacks_secret = false;                 // that variable's name or place in the value shows it to be a secret
+  bool is_only_variable = false;             // that variable is the whole value
   bool is_left_empty = false;                // kScalar, and empty because its ${NAME:-} has no value
   bool has_alias = false;                    // it has an anchor that is used
   bool is_secret = false;                    // its key may hold credentials

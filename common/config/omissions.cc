@@ -27,6 +27,7 @@ void FindCause(const ConfigNode& node, bool is_under_secret_key, ConfigOmission&
     if (omission.variable.empty() || is_better) {
       omission.variable = node.missing_variable;
       omission.is_secret = is_secret;
+      omission.is_whole_value = node.is_only_variable;
       omission.cause_line = node.line;
       omission.cause_column = node.column;
     }
@@ -124,10 +125,13 @@ void CollectOmissions(ConfigDocument& document) {
   for (const ConfigOmission& omission : document.omissions) {
     if (!omission.is_secret) continue;
     const std::string item = (omission.is_unnamed ? "an entry of " : "") + omission.what;
+    const std::string optional = "${" + omission.variable + ":-}";
+    const std::string remedy = omission.is_whole_value
+                                   ? "write " + optional + " instead of ${?" + omission.variable + "}"
+                                   : "make " + optional + " the whole value of a key for secrets, such as password";
     document.warnings.push_back({omission.cause_line, omission.cause_column,
                                  "warning: " + item + " is left out, because " + omission.variable +
-                                     " is unset or empty. To keep it without that secret, write ${" +
-                                     omission.variable + ":-} instead of ${?" + omission.variable + "}"});
+                                     " is unset or empty. To keep it without that secret, " + remedy});
   }
 }
 

@@ -65,6 +65,8 @@ absl::StatusOr<std::string> Variable(std::string_view text) {
   if (is_optional) name.erase(0, 1);
   const bool may_be_empty = !is_optional && name.ends_with(kOrEmpty);
   if (may_be_empty) name.resize(name.size() - kOrEmpty.size());
+  if (const std::size_t at = name.find(kOrEmpty); at != name.npos && IsVariableName(name.substr(0, at)))
+    return absl::InvalidArgumentError("a variable can have only the empty default, as in ${NAME:-}");
   if (!IsVariableName(name)) {
     return absl::InvalidArgumentError("'${' must be followed by NAME} (write $$ for $)");
   }

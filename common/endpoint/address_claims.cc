@@ -23,15 +23,6 @@ bool Encloses(const Cidr& outer, const Cidr& inner) {
   return outer.prefix_bits <= inner.prefix_bits && outer.Contains(inner.address);
 }
 
-// Whether this is a name without a domain, or is where Docker and Podman put their networks. 172.16.0.0/16 and
-// 172.31.0.0/16 do not count, because they are usual for the hosts themselves.
-bool LooksLikeContainer(const std::string& address) {
-  const auto network = ParseCidr(address);
-  if (!network) return address.find('.') == address.npos;
-  const auto is_in = [&](std::string_view range) { return Encloses(ParseCidr(range).value(), *network); };
-  return is_in("10.88.0.0/15") || (is_in("172.16.0.0/12") && !is_in("172.16.0.0/16") && !is_in("172.31.0.0/16"));
-}
-
 // What all spellings of a host name, an address or a network have in common.
 using AddressKey = std::tuple<std::string, IpAddress, int>;
 
@@ -108,21 +99,19 @@ class ClaimIndex {
   std::set<std::size_t> with_own_address_;
 };
 
-// Two machines that are told apart by other addresses may have the same networks and names. A single IP address needs
-// both signs, because a line that was copied and not edited looks the same.
-bool AreContainers(const ClaimIndex& index, const Claim& a, const Claim& b) {
-  if (a.is_name || b.is_name) return false;
-  const bool are_told_apart = index.HasOwnAddress(a) && index.HasOwnAddress(b);
-  const bool is_one_address = ParseCidr(a.address) && (!IsNetwork(a.address) || HasHostBits(a.address));
-  const bool looks_like_container = LooksLikeContainer(a.address);
-  return is_one_address ? are_told_apart && looks_like_container : are_told_apart || looks_like_container;
-}
-
+// There are two signs of containers: the entry looks like one, and each machine has an address of its own. A single IP
+// address is never taken for a container, because a line that was copied and not edited looks the same.
 Overlap::Kind KindOfEqualClaims(const ClaimIndex& index, const Claim& a, const Claim& b) {
   const bool has_prefix_length = (a.address + b.address).find('/') != std::string::npos;
   if (a.address != b.address) return has_prefix_length ? Overlap::kPrefixLength : Overlap::kAmbiguous;
-  if (AreContainers(index, a, b)) return Overlap::kContainers;
-  return IsNetwork(a.address) && !HasHostBits(a.address) ? Overlap::kAmbiguous : Overlap::kRepeated;
+  if (a.is_name || b.is_name) return Overlap::kRepeated;
+  const bool looks_like_container = LooksLikeContainer(a.address);
+  const bool are_told_apart = index.HasOwnAddress(a) && index.HasOwnAddress(b);
+  const bool has_both_signs = looks_like_container && are_told_apart;
+  const bool is_network = IsNetwork(a.address) && !HasHostBits(a.address);
+  if (ParseCidr(a.address) && !is_network) return has_both_signs ? Overlap::kAmbiguous : Overlap::kRepeated;
+  if (has_both_signs) return Overlap::kContainers;
+  return is_network || looks_like_container || are_told_apart ? Overlap::kAmbiguous : Overlap::kRepeated;
 }
 
 Overlap OverlapOf(Overlap::Kind kind, const Claim& claim, const Claim& other) {
@@ -157,17 +146,22 @@ void AddConflict(const DeclaredMachine& a, const DeclaredMachine& b, const std::
 
 // Returns the claim of `theirs` that gives an address of `ours` to another machine, or null.
 const Claim* Contradiction(const ClaimIndex& ours, const Claim& claim, const ClaimIndex& theirs) {
-  const Claims* equal = theirs.To(claim.address);
-  const Claims* owners = equal != nullptr ? equal : theirs.ToSmallestNetworkAround(claim.address);
-  if (claim.address == "localhost" || owners == nullptr || theirs.IsAmong(ours.machine(claim), *owners)) return nullptr;
+  const Claims* owners = theirs.To(claim.address);
+  if (owners == nullptr || theirs.IsAmong(ours.machine(claim), *owners)) return nullptr;
   const Claim& other = owners->at(0);
   if (ours.IsAmong(theirs.machine(other), *ours.To(claim.address))) return nullptr;
-  // Each list may have only the containers of its own host.
-  const bool names_a_machine = equal != nullptr && (claim.is_name || other.is_name);
-  if (LooksLikeContainer(other.address) && !names_a_machine) return nullptr;
+  const bool is_of_each_host = claim.address == "127.0.1.1";  // Debian gives it to the name of the host.
+  const bool is_ip_address =
+      ParseCidr(claim.address) && !IsNetwork(claim.address) && !LooksLikeContainer(claim.address);
+  if (!claim.is_name && !other.is_name && (is_of_each_host || !is_ip_address)) return nullptr;
   // Two lists may have different names for one machine, which its address then identifies.
   const bool are_two_machines = ours.Has(theirs.machine(other)) || theirs.Has(ours.machine(claim));
-  return are_two_machines || IsNetwork(other.address) ? &other : nullptr;
+  return are_two_machines && claim.address != "localhost" ? &other : nullptr;
+}
+
+bool HasOnlyNames(const DeclaredMachine& machine) {
+  const auto is_name = [](const std::string& address) { return !NetworkOf(NormalHost(address)); };
+  return is_name(machine.name) && std::ranges::all_of(machine.addresses, is_name);
 }
 
 }  // namespace
@@ -179,6 +173,14 @@ bool IsSameAddress(std::string_view a, std::string_view b) {
 bool HasHostBits(std::string_view address) {
   const auto network = ParseCidr(address);
   return network && network->address != ParseIpAddress(address.substr(0, address.find('/')));
+}
+
+// 172.16.0.0/16 and 172.31.0.0/16 do not count, because they are usual for the hosts themselves.
+bool LooksLikeContainer(const std::string& address) {
+  const auto network = ParseCidr(address);
+  if (!network) return address.find('.') == address.npos;
+  const auto is_in = [&](std::string_view range) { return Encloses(ParseCidr(range).value(), *network); };
+  return is_in("10.88.0.0/15") || (is_in("172.16.0.0/12") && !is_in("172.16.0.0/16") && !is_in("172.31.0.0/16"));
 }
 
 std::vector<Overlap> OverlapsIn(const MachineList& machines) {
@@ -197,7 +199,9 @@ std::string ConflictText(const MachineList& machines, const Overlap& overlap) {
                             overlap.other_address + ". ";
   if (HasHostBits(overlap.address) || HasHostBits(overlap.other_address))
     return fault + "A prefix length means the whole network, so write a machine's address without it.";
-  return fault + "Give each machine its own addresses under the key machines.";
+  return fault +
+         "Give each machine its own addresses under the key machines. List the name or network of a container only "
+         "under the machine on which the exporter runs.";
 }
 
 std::vector<Unmatched> ConflictsIn(const MachineList& machines) {
@@ -242,23 +246,32 @@ std::vector<std::string> NamesToResolve(const MachineList& machines) {
   return names;
 }
 
-std::vector<Unmatched> ConflictsOfNames(const MachineIndex& index,
+std::vector<Unmatched> ConflictsOfNames(const MachineList& machines,
                                         const std::map<std::string, std::vector<std::string>>& addresses_by_name) {
+  const ClaimIndex index(machines);
   std::vector<Unmatched> conflicts;
-  std::map<AddressKey, const DeclaredMachine*> first_by_address;
+  std::map<AddressKey, Claim> first_by_address;
   for (const auto& [name, addresses] : addresses_by_name) {
-    const DeclaredMachine* machine = index.Find(name);
+    const Claims* claims = index.To(name);
+    if (claims == nullptr) continue;
+    const DeclaredMachine& machine = index.machine(claims->at(0));
+    const auto add = [&, &name = name](const std::string& address, const Claim& other, const std::string& verb) {
+      AddConflict(machine, index.machine(other),
+                  "Two machines claim one address: " + name + " of " + NameForPeople(machine) + " resolves to " +
+                      address + ", and " + verb + other.address + " of " + NameForPeople(index.machine(other)) +
+                      ". Correct the name, or list each machine's own IP address under the key machines.",
+                  conflicts);
+    };
     for (const std::string& address : addresses) {
       const bool is_blocked = ParseIpAddress(address) == IpAddress() || address == "0.0.0.0";  // As by a Pi-hole.
-      if (machine == nullptr || is_blocked) continue;
-      const DeclaredMachine* owner = index.Find(address);
-      if (owner == nullptr) owner = first_by_address.try_emplace(AddressKeyOf(address), machine).first->second;
-      if (owner == machine) continue;
-      AddConflict(*machine, *owner,
-                  "Two machines claim one address: " + name + " of " + machine->written_name + " resolves to " +
-                      address + ", which belongs to " + owner->written_name +
-                      ". List the name and the address under one machine.",
-                  conflicts);
+      if (is_blocked) continue;
+      const Claims* owners = index.To(address);
+      if (owners == nullptr) owners = index.ToSmallestNetworkAround(address);
+      if (owners != nullptr && !index.IsAmong(machine, *owners)) add(address, owners->at(0), "that matches ");
+      // Machines with addresses of their own may have names that lead to one router or proxy.
+      if (owners != nullptr || !HasOnlyNames(machine)) continue;
+      const Claim& first = first_by_address.try_emplace(AddressKeyOf(address), claims->at(0)).first->second;
+      if (first.machine != claims->at(0).machine) add(address, first, "so does ");
     }
   }
   return conflicts;

@@ -15,14 +15,17 @@ bool IsSameAddress(std::string_view a, std::string_view b);
 // Whether this is a host's address with the prefix length of its network, such as 10.0.0.11/24.
 bool HasHostBits(std::string_view address);
 
+// Whether this is a name without a domain, or is where Docker and Podman put their networks.
+bool LooksLikeContainer(const std::string& address);
+
 // Two machines of one list whose names or addresses overlap.
 struct Overlap {
   enum Kind {
     kContainers,    // Both list a container or a network of containers, which each host has for itself.
     kNested,        // `address` lies in the other machine's network, and is the more specific entry.
-    kRepeated,      // Both list one host in the same words.
+    kRepeated,      // Both list one host in the same words, and nothing suggests a container.
     kPrefixLength,  // A prefix length makes two different entries overlap.
-    kAmbiguous,     // Both list one network that is not known to hold containers, or two spellings of one address.
+    kAmbiguous,     // Both list something that may or may not be a container, or two spellings of one address.
   };
 
   Kind kind;
@@ -43,10 +46,11 @@ std::string ConflictText(const MachineList& machines, const Overlap& overlap);
 
 std::vector<Unmatched> ConflictsIn(const MachineList& machines);
 
-// Finds the addresses that the lists of two exporters give to different machines. `url` is that of the second one.
+// Finds the IP addresses and machine names that the lists of two exporters give to different machines. Networks and
+// other names may mean something else on each host. `url` is that of the second exporter.
 std::vector<Unmatched> ConflictsBetween(const MachineList& machines, const MachineList& other, const std::string& url);
 
 // Returns the host names whose addresses could belong to another machine.
 std::vector<std::string> NamesToResolve(const MachineList& machines);
-std::vector<Unmatched> ConflictsOfNames(const MachineIndex& index,
+std::vector<Unmatched> ConflictsOfNames(const MachineList& machines,
                                         const std::map<std::string, std::vector<std::string>>& addresses_by_name);
