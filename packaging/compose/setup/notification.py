@@ -88,7 +88,7 @@ def send_test(env: Env) -> None:
         prometheus = f"http://{env['LISTEN_ADDRESS']}:{PROMETHEUS_PORT}"
         problems.append(_await(lambda: _unreached_targets(prometheus), prometheus))
         if not problems[-1]:
-            print("Prometheus scrapes all its targets.", flush=True)
+            print("Prometheus reaches all exporters and Alertmanagers.", flush=True)
     problems.append(_undelivered(env))
     if not problems[-1]:
         print("Both receivers have accepted the alert TestNotification. Check that it has reached you.", flush=True)
