@@ -1,3 +1,4 @@
+# Superseded by ../compose/README.md. This file remains for the installations of 0.3.0 and earlier: see README.md.
 # The exporters, Prometheus and Alertmanager in containers, beside a site. Say under `environment` what to watch, and
 # delete what you do not need. To start it:
 #

@@ -17,10 +17,10 @@ USERS_OWN = FILE.parent / "secrets"  # Docker creates it if it is missing.
 
 
 def changed_files(checksums: pathlib.Path) -> Iterator[str]:
-    """git refuses to pull any change to a file that the user has edited."""
+    """A change below the mark could conflict with the user's edits."""
     for checksum, name in map(str.split, checksums.read_text().splitlines()):
         path = pathlib.Path(ROOT, name)
-        if not path.exists() or hashlib.sha256(path.read_bytes()).hexdigest() != checksum:
+        if not path.exists() or hashlib.sha256(re.sub(rb"^# Superseded .*\n", b"", path.read_bytes())).hexdigest() != checksum:
             yield f"{name} is gone or has changed"
 
 
