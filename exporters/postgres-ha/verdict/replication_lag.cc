@@ -85,7 +85,8 @@ ReplicationLag LagOf(const MemberId& id, const Members& members, const FailoverH
   lag.replay_seconds = seconds_behind(replayed);
   if (lag.replay_seconds) {
     lag.replay_bytes = bytes_behind(*replayed);
-    if (m.sql->answer == Answer::kAnswered && m.sql->received) lag.receive_bytes = bytes_behind(*m.sql->received);
+    const bool has_responded = m.sql && m.sql->answer == Answer::kAnswered;
+    if (has_responded && m.sql->received) lag.receive_bytes = bytes_behind(*m.sql->received);
   }
   lag.loss_seconds = seconds_behind(furthest);
   if (lag.loss_seconds) lag.loss_bytes = bytes_behind(*furthest);

@@ -199,6 +199,18 @@ TEST(UnreachedStandby, LagsFromItsLastConfirmationOnceTheStreamStallsOrEnds) {
   }
 }
 
+TEST(UnreachedStandby, LagsByItsSenderBeforeItsFirstPoll) {
+  for (const std::string name : {"pg2", "pgc1"}) {
+    Cluster c(WithShortRpo());
+    c.sql.erase(name);
+    c.sql["pg1"].activity->senders = {{name, 1000, 1000}};
+    c.Play(20, [](long long) {});
+    EXPECT_NEAR(LagSeconds(c.set, {name == "pg2" ? "on-premise" : "cloud", name}, NowAt(c.at)).value_or(0), 20, 1);
+    EXPECT_THAT(PageOf(c.set, c.at), HasSubstr("postgres_ha_replication_lag_bytes"));
+    EXPECT_THAT(c.Page().now.title, HasSubstr("is up"));
+  }
+}
+
 TEST(UnreachedStandby, HasNoStreamBecauseAnotherSiteHasAMemberOfItsName) {
   DataSetOptions options = TwoSites();
   options.sites[1].members.at(0).name = "pg2";
