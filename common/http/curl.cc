@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include <map>
 
@@ -366,6 +367,7 @@ std::optional<CURLcode> HttpHandle::Drive(const Deadline& deadline,
     int running = 0, left = 0;
     CURLMcode failed = curl_multi_perform(multi, &running);
     NoteNewCertificate(*this);
+    ForgetClosedSockets();
     while (CURLMsg* message = curl_multi_info_read(multi, &left))
       if (message->msg == CURLMSG_DONE) return AsBefore(message->data.result);
     if (failed != CURLM_OK) return CURLE_OUT_OF_MEMORY;
@@ -377,6 +379,17 @@ std::optional<CURLcode> HttpHandle::Drive(const Deadline& deadline,
   }
 }
 
+ino_t InodeOf(int fd) {
+  struct stat status {};
+  return fstat(fd, &status) == 0 ? status.st_ino : 0;
+}
+
+void HttpHandle::ForgetClosedSockets() {
+  // Sockets open only while connecting, so a request on a kept connection needs no system call.
+  if (transfer->on_kept_connection) return;
+  std::erase_if(sockets, [](const HttpSocket& socket) { return InodeOf(socket.fd) != socket.inode; });
+}
+
 bool HttpHandle::Connected() const {
   curl_off_t microseconds = 0;
   curl_easy_getinfo(easy, CURLINFO_CONNECT_TIME_T, &microseconds);
@@ -384,8 +397,8 @@ bool HttpHandle::Connected() const {
   // Over a kept connection no time is spent on connecting. One that curl still tries has no peer.
   sockaddr_storage peer;
   socklen_t size = sizeof peer;
-  return std::any_of(sockets.begin(), sockets.end(), [&](int fd) {
-    return getpeername(fd, reinterpret_cast<sockaddr*>(&peer), &(size = sizeof peer)) == 0;
+  return std::any_of(sockets.begin(), sockets.end(), [&](const HttpSocket& socket) {
+    return getpeername(socket.fd, reinterpret_cast<sockaddr*>(&peer), &(size = sizeof peer)) == 0;
   });
 }
 
@@ -481,6 +494,7 @@ HttpTrace HttpHandle::Trace(CURLcode code) {
 void HttpHandle::End() {
   if (!transfer) return;
   curl_multi_remove_handle(multi, easy);
+  ForgetClosedSockets();
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, nullptr);
   transfer = nullptr;
 }

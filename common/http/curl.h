@@ -1,4 +1,6 @@
 #pragma once
+#include <sys/types.h>
+
 #include <algorithm>
 #include <functional>
 #include <memory>
@@ -58,6 +60,14 @@ struct HttpMemory {
   ~HttpMemory() { curl_share_cleanup(share); }
 };
 
+struct HttpSocket {
+  int fd;
+  ino_t inode;  // It tells the socket from a later file with the same descriptor.
+};
+
+// Returns 0 if the descriptor is closed.
+ino_t InodeOf(int fd);
+
 struct HttpHandle {
   CURLM* multi = nullptr;
   CURL* easy = nullptr;
@@ -67,7 +77,7 @@ struct HttpHandle {
   bool diverts = false;                    // an address to another one, which `multi` remembers
   std::string addresses;                   // for which it was made
   bool quick_ack = false;
-  std::vector<int> sockets;                // open; several only while curl tries to connect
+  std::vector<HttpSocket> sockets;         // open; several only while curl tries to connect
   std::shared_ptr<X509_STORE> trusted;     // null: those of OpenSSL
   std::shared_ptr<HttpMemory> memory;
   TlsHandshake handshake;                  // of the connection
@@ -96,6 +106,8 @@ struct HttpHandle {
   // How the transfer went that ended with `code`; nothing before it ended.
   HttpTrace Trace(CURLcode code);
   HttpResponseInfo ResponseInfo() const;
+  // libcurl 7.88 to 8.1 closes a socket that never connected without calling CURLOPT_CLOSESOCKETFUNCTION.
+  void ForgetClosedSockets();
   bool Connected() const;  // whether the transfer had a connection to the server, or to the proxy
   // Whether the transfer ended with `code` only because the server had given up the kept connection.
   bool MetStaleConnection(CURLcode code) const;

@@ -18,7 +18,7 @@ constexpr long kNeverMilliseconds = 24 * 3'600'000;
 void AcknowledgeAtOnce(const HttpHandle& handle) {
   const int on = 1;
   if (!handle.quick_ack) return;
-  for (int fd : handle.sockets) setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
+  for (auto& socket : handle.sockets) setsockopt(socket.fd, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
 
 // Called for each line. curl takes headers that end early for complete: so we look for their end.
@@ -51,13 +51,13 @@ curl_socket_t OnSocket(void* user, curlsocktype, curl_sockaddr* address) {
   int fd = socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   if (fd < 0 && handle.transfer) handle.transfer->socket_error = errno;
   if (fd < 0) return CURL_SOCKET_BAD;
-  handle.sockets.push_back(fd);
+  handle.sockets.push_back({fd, InodeOf(fd)});
   return fd;
 }
 
 int OnClose(void* user, curl_socket_t fd) {
   auto& handle = *static_cast<HttpHandle*>(user);
-  std::erase(handle.sockets, fd);
+  std::erase_if(handle.sockets, [&](const HttpSocket& socket) { return socket.fd == fd; });
   return close(fd);
 }
 

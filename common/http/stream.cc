@@ -81,5 +81,5 @@ absl::StatusOr<std::vector<std::string>> HttpStream::ReadLines(const Deadline& d
 }
 
 int HttpStream::fd() const {
-  return !handle_ || handle_->sockets.empty() ? -1 : handle_->sockets.back();
+  return !handle_ || handle_->sockets.empty() ? -1 : handle_->sockets.back().fd;
 }

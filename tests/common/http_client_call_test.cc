@@ -161,6 +161,21 @@ TEST(HttpClientConnected, TellsASilentServerFromASilentNetwork) {
   EXPECT_FALSE(refused.connected());
 }
 
+TEST(HttpClientConnected, IsNotMisledByAnotherSocketWithAnEarlierDescriptor) {
+  const Unreachable nobody;
+  const Listener open = Listen("127.0.0.1", 0, 16);
+  const int closed_port = Listen("127.0.0.1", 0, 1).port;
+  for (const int port : {nobody.listener.port, closed_port}) {
+    HttpClient client;
+    EXPECT_FALSE(client.Get(UrlOf(port), Deadline::In(100ms)).ok());
+    // These take the lowest free descriptors, and so the one that the request had.
+    std::vector<absl::StatusOr<Socket>> others;
+    for (int i = 0; i < 4; ++i) others.push_back(Dial("127.0.0.1", open.port, Deadline::In(5s)));
+    EXPECT_FALSE(client.Get(UrlOf(port), Deadline::In(100ms)).ok());
+    EXPECT_FALSE(client.connected());
+  }
+}
+
 TEST(HttpClientConnected, KnowsAKeptConnectionToo) {
   Peer once([](const Socket& s) {
     ReadRequest(s);
