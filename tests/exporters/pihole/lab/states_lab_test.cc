@@ -163,9 +163,11 @@ struct Blackhole {
 TEST_F(PiholeStatesLab, AHostThatIsGoneIsDown) {
   Blackhole gone;
   const std::string dns = "127.0.0.1:" + std::to_string(gone.udp_port);
+  // Each poll here takes its whole timeout. With intervals of 1 s, its result would expire before the next one ends.
+  const std::string intervals = "intervals: {dns: 3s, fast: 3s}\n";
   PiholeProgram program("piholes:\n  - {name: pi, dns: \"" + dns +
                         "\", api: {url: \"http://127.0.0.1:" + std::to_string(gone.tcp.port) +
-                        "\"}}\n  - {name: without_api, dns: \"" + dns + "\"}\n" + kPaces);
+                        "\"}}\n  - {name: without_api, dns: \"" + dns + "\"}\n" + intervals);
   Page page = program.Await(20 * kSlower, "host_down", [](const Page& p) {
     return Is(p, "pi", "host_down") && ServiceUp(p, "all") == "0";
   });
