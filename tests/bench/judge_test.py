@@ -41,7 +41,10 @@ class Ratios(unittest.TestCase):
 
 class Run(unittest.TestCase):
     def run_with(self, *statuses):
-        with tempfile.TemporaryDirectory() as folder:
+        with tempfile.TemporaryDirectory() as scratch:
+            folder = pathlib.Path(scratch, "bench")
+            folder.mkdir()
+            pathlib.Path(scratch, "tools").symlink_to(HERE.parent / "tools")
             for number, status in enumerate(statuses):
                 bench = pathlib.Path(folder, f"{number}_bench")
                 bench.write_text(f"#!/bin/sh\necho {number}\nexit {status}\n")
