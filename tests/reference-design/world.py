@@ -178,7 +178,9 @@ class World:
         add_dns_provider(self.provider, self.provider, self.public, interval_seconds=30, ttl_seconds=60)
 
     def standbys_stream(self, count=2):
-        return self.on_premise.sql("select count(*) from pg_stat_replication where state = 'streaming'") == [(count,)]
+        """The cloud's standby may stream from either member."""
+        senders = "select count(*) from pg_stat_replication where state = 'streaming'"
+        return sum(self.on_premise.sql(senders, port)[0][0] for port in (5441, 5442)) == count
 
     def back_up(self, database="postgres", hours_ago=0, wrapper=("sentinel-backup-run", "postgres", "--")):
         """Runs the owner's backup script and the cloud's sync, and returns the path of the dump."""

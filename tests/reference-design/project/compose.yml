@@ -36,6 +36,8 @@ services:
       PATRONI_NAME: postgres-primary
       PATRONI_RESTAPI_CONNECT_ADDRESS: postgres-primary:8008
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: postgres-primary:5432
+    # The cloud follows the members directly. HAProxy can leave a WAL receiver hanging that connects during a failover.
+    ports: ["${ADDRESS}:5441:5432"]
     volumes: [*project, "primary:/data"]
   postgres-replica:
     <<: *patroni
@@ -44,6 +46,7 @@ services:
       PATRONI_NAME: postgres-replica
       PATRONI_RESTAPI_CONNECT_ADDRESS: postgres-replica:8008
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: postgres-replica:5432
+    ports: ["${ADDRESS}:5442:5432"]
     volumes: [*project, "replica:/data"]
   postgres-haproxy:
     <<: *server

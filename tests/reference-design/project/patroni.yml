@@ -4,7 +4,7 @@ etcd3: {hosts: "etcd:2379"}
 bootstrap:
   dcs:
     postgresql: {use_pg_rewind: true}
-    # In the cloud: standby_cluster: {host: 10.0.0.1, port: 5432}
+    # In the cloud: standby_cluster: {host: "10.0.0.1,10.0.0.1", port: "5441,5442"}
   initdb: [data-checksums, {encoding: UTF8}, {locale: C.UTF-8}]
 postgresql:
   listen: 0.0.0.0:5432
