@@ -232,16 +232,28 @@ absl::StatusOr<FatalParts> FatalPartsAt(const Prometheus& prometheus, double tim
   return parts;
 }
 
-// A single server was a risk before the incident, too. The parts are counted, because a failover changes their names.
+constexpr char kRedundancyAlerts[] =
+    "alertname=~\"Postgres(NoFailoverCandidate|StandbyMissing|Weakened)|"
+    "Redis(FailoverNotPossible|ReplicaMissing|SentinelMissing|Weakened)\"";
+
+// A single server was a risk before the incident, too, but a standby that failed earlier has an alert. The parts are
+// counted, because a failover changes their names.
 absl::Status AddWeaknesses(const Prometheus& prometheus, Incident& incident) {
   auto before = FatalPartsAt(prometheus, incident.Begin() - 30);
   if (!before.ok()) return before.status();
   const auto now = FatalPartsAt(prometheus, incident.reported);
   if (!now.ok()) return now.status();
+  const auto alerts = AlertsFiringAt(prometheus, incident.reported, incident.reported, kRedundancyAlerts);
+  if (!alerts.ok()) return alerts.status();
+  std::set<std::string> alerted;
+  for (const Alert& alert : *alerts)
+    alerted.insert(ServiceName(alert.name.starts_with("Redis") ? "redis" : "postgres", alert.subject));
   const std::set<std::string> recovered = RecoveredServices(incident);
-  for (const auto& [key, parts] : *now)
-    if (recovered.contains(key.first) && parts.size() > (*before)[key].size())
+  for (const auto& [key, parts] : *now) {
+    const bool is_fault = parts.size() > (*before)[key].size() || alerted.contains(key.first);
+    if (recovered.contains(key.first) && is_fault)
       incident.weaknesses.push_back({.service = key.first, .parts = parts, .has_manual_failover = key.second});
+  }
   return absl::OkStatus();
 }
 

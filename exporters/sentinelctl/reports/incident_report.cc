@@ -73,14 +73,17 @@ std::string AlertTextWithoutFindings(const Alert& alert) {
   return text.substr(0, text.find(kBeforeFindings));
 }
 
-// Whether the alert only keeps firing after the end of the outage that it reports.
+// Whether the alert only keeps firing after the end of the outage that it reports. An outage that has recurred may come
+// again at any moment.
 bool OutlastsOutage(const Alert& alert, const Incident& incident) {
   std::optional<double> end;
+  std::set<std::string> seen;
   for (const Outage& outage : incident.outages) {
     const bool is_its_outage = kOutageAlerts.contains({alert.name, outage.service}) && outage.was_down &&
                                (alert.subject.empty() || alert.subject == outage.scope);
     if (!is_its_outage) continue;
-    if (outage.ongoing || incident.down_again.contains(outage.Name())) return false;
+    const bool has_recurred = !seen.insert(outage.Name()).second;
+    if (outage.ongoing || has_recurred || incident.down_again.contains(outage.Name())) return false;
     end = std::max(end.value_or(0), outage.end);
   }
   return end && incident.reported < *end + kLongestLingeringSeconds;
@@ -296,14 +299,14 @@ std::vector<Line> SiteSteps(const Incident& incident) {
            RunbookLink(incident, "runbook ", "procedures/site-lost"), "."}};
 }
 
-// Data that has vanished without a change of the active server is missing until the operator restores it or accepts
-// that.
+// Data that has vanished is missing until the operator restores it or accepts that. The writes that a failover has lost
+// may have advice of their own.
 bool ReportsMissingData(const Alert& alert, const Incident& incident) {
   const auto follows_change = [&](auto& outage) {
     return outage.scope == alert.subject && outage.change.from != outage.change.to;
   };
-  return alert.ongoing && (alert.name == "PostgresDataLost" || alert.name == "RedisDatasetReset") &&
-         std::ranges::none_of(incident.outages, follows_change);
+  const bool has_advice = std::ranges::any_of(incident.outages, follows_change) && !LostWritesSteps(incident).empty();
+  return alert.ongoing && (alert.name == "RedisDatasetReset" || (alert.name == "PostgresDataLost" && !has_advice));
 }
 
 // Returns one step for each runbook, the most urgent first.
@@ -350,9 +353,10 @@ std::vector<Line> NextSteps(const Incident& incident) {
   for (const Weakness& weakness : incident.weaknesses) steps.push_back({WeaknessAdvice(weakness)});
   if (const std::string down = OngoingText(incident.outages); steps.empty() && !down.empty())
     steps.push_back({"Still down: " + down + ". The status page has the cause."});
-  if (!steps.empty()) return steps;
-  if (!incident.monitored_now) return {{"Start the exporters, or repair their scrape. The current state is unknown."}};
-  return {{"Monitoring shows nothing that needs action."}};
+  if (!incident.monitored_now)
+    steps.insert(steps.begin(), Line{"Start the exporters, or repair their scrape. The current state is unknown."});
+  if (steps.empty()) return {{"Monitoring shows nothing that needs action."}};
+  return steps;
 }
 
 Line ObjectiveText(std::optional<double> low, std::optional<double> high, std::optional<double> objective) {

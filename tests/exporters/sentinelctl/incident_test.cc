@@ -209,7 +209,9 @@ TEST(NextSteps, LeaveOutAnAlertThatOnlyOutlastsItsOutage) {
   ongoing.outages[0].ongoing = true;
   Incident other_cluster = incident;
   other_cluster.alerts[0].subject = "billing";
-  for (const Incident& unresolved : {much_later, down_again, ongoing, other_cluster})
+  Incident recurring = incident;
+  recurring.outages.push_back(incident.outages[0]);
+  for (const Incident& unresolved : {much_later, down_again, ongoing, other_cluster, recurring})
     EXPECT_THAT(StepsOf(unresolved), HasSubstr("runbook PostgresNoLeader"));
 }
 
@@ -237,13 +239,21 @@ TEST(NextSteps, RecoverWritesOnlyWhileTheOldLeaderMayHaveThem) {
 TEST(NextSteps, IncludeDataThatIsStillMissing) {
   const Alert page = Firing("PostgresDataLost", "orders", "orders: data is missing");
   EXPECT_THAT(StepsOf({.alerts = {page}, .pages = {page}}), HasSubstr("runbook PostgresDataLost"));
-  // The loss in a failover has its own advice.
-  EXPECT_THAT(StepsOf({.outages = OutagesIn(Failover("a:1", 27.4)), .alerts = {page}}), Not(HasSubstr("runbook")));
+  Incident failover{.outages = OutagesIn(Failover("a:1", 27.4)), .alerts = {page}};
+  EXPECT_THAT(StepsOf(failover), HasSubstr("runbook PostgresDataLost"));
+  // A measured loss has its own advice.
+  failover.outages[0].change.lost->high_seconds = 0.2;
+  EXPECT_EQ(StepsOf(failover), "- Some writes may exist only on pg1. Recover them before it is rebuilt.\n");
+  failover.alerts[0].name = "RedisDatasetReset";
+  EXPECT_THAT(StepsOf(failover), HasSubstr("runbook RedisDatasetReset"));
 }
 
 TEST(NextSteps, GiveNoAllClearWithoutCurrentData) {
   EXPECT_THAT(StepsOf({.outages = OutagesIn(Failover("a:1", 27.4)), .monitored_now = false}),
               HasSubstr("The current state is unknown."));
+  const Alert page = Firing("SiteCheckDown", "north", "north: shop fails");
+  EXPECT_THAT(StepsOf({.alerts = {page}, .pages = {page}, .monitored_now = false}),
+              testing::StartsWith("- Start the exporters"));
 }
 
 TEST(Incident, UsesTheExporterWithTheLowestUpperBound) {
