@@ -1,4 +1,4 @@
-"""Finds the mistakes in .env's values that show without a look at the host."""
+"""Finds the wrong values of .env that are wrong on any host."""
 import difflib
 import ipaddress
 import re
