@@ -475,6 +475,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: pihole-2
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: pihole:event_window_seconds = 3600.
       - record: pihole:last_outage_low_seconds
@@ -540,6 +543,48 @@ groups:
             )
           )
 
+      # When an outage ended that was within the objective, once all exporters were scraped.
+      - record: pihole:acceptable_outage_end_timestamp_seconds
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+            )
+            < time() - 90
+          )
+          and (
+            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+            <= max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
+            )
+          )
+
+      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
+      # and leave only one that could not reach the service for longer.
+      - record: pihole:reportable_outage_seconds
+        expr: >-
+          pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s])
+          unless (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+            )
+            < max_over_time(pihole:acceptable_outage_end_timestamp_seconds[65m]) + 5
+          )
+
       # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
       # exporters' series.
       - record: pihole:missed_outage_end_timestamp_seconds
@@ -555,13 +600,13 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+            (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
           )
           and (
-            pihole:last_outage_low_seconds offset 90s
+            pihole:reportable_outage_seconds offset 90s
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
@@ -611,13 +656,13 @@ groups:
               )
             )
             or (
-              (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
+              (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
               )
             )
             or (
-              max_over_time(pihole:last_outage_low_seconds[1h])
+              max_over_time(pihole:reportable_outage_seconds[1h])
               and time() - max_over_time(pihole:missed_outage_end_timestamp_seconds[1h]) < 3600
             )
           )

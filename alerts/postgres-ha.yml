@@ -2330,6 +2330,49 @@ groups:
             and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
           )
 
+      # When an outage ended that was within the objective, once all exporters were scraped. Only writes have an objective.
+      # The read port is down after every failover in a cluster of two, which PostgresReadRouteDown reports.
+      - record: postgres:acceptable_outage_end_timestamp_seconds
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+            )
+            < time() - 90
+          )
+          and (
+            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+            <= max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+
+      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
+      # and leave only one that could not reach the service for longer.
+      - record: postgres:reportable_outage_seconds
+        expr: >-
+          postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s])
+          unless (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+            )
+            < max_over_time(postgres:acceptable_outage_end_timestamp_seconds[65m]) + 5
+          )
+
       # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
       # exporters' series. Only writes have an objective. The read port is down after every failover in a cluster of two,
       # which PostgresReadRouteDown reports.
@@ -2346,13 +2389,13 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+            (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
           )
           and (
-            postgres:last_outage_low_seconds offset 90s
+            postgres:reportable_outage_seconds offset 90s
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
             )
@@ -2365,13 +2408,13 @@ groups:
           max by (namespace, env, environment, team, scope) (
             (postgres:overdue_outage_seconds and present_over_time(postgres:overdue_outage_seconds[89s]))
             or (
-              (postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s]))
+              (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
               )
             )
             or (
-              max_over_time(postgres:last_outage_low_seconds[1h])
+              max_over_time(postgres:reportable_outage_seconds[1h])
               and time() - max_over_time(postgres:missed_outage_end_timestamp_seconds[1h]) < 3600
             )
           )

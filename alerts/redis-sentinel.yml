@@ -2031,6 +2031,48 @@ groups:
             and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
           )
 
+      # When an outage ended that was within the objective, once all exporters were scraped.
+      - record: redis:acceptable_outage_end_timestamp_seconds
+        expr: >-
+          (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+            )
+            < time() - 90
+          )
+          and (
+            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+            <= max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service="redis",exported_service=""}
+            )
+          )
+
+      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
+      # and leave only one that could not reach the service for longer.
+      - record: redis:reportable_outage_seconds
+        expr: >-
+          redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s])
+          unless (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+            )
+            < max_over_time(redis:acceptable_outage_end_timestamp_seconds[65m]) + 5
+          )
+
       # When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in the
       # exporters' series.
       - record: redis:missed_outage_end_timestamp_seconds
@@ -2046,13 +2088,13 @@ groups:
             or ha_last_outage_end_timestamp_seconds{exported_service=""}
           )
           and (
-            (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+            (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
           )
           and (
-            redis:last_outage_low_seconds offset 90s
+            redis:reportable_outage_seconds offset 90s
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
@@ -2084,13 +2126,13 @@ groups:
           (
             (redis:overdue_outage_seconds and present_over_time(redis:overdue_outage_seconds[89s]))
             or (
-              (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
+              (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
               > max by (namespace, env, environment, team, service, scope) (
                 ha_rto_objective_seconds{service="redis",exported_service=""}
               )
             )
             or (
-              max_over_time(redis:last_outage_low_seconds[1h])
+              max_over_time(redis:reportable_outage_seconds[1h])
               and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
             )
           )

@@ -1799,7 +1799,7 @@ groups:
       # Thresholds: site:event_window_seconds = 3600.
       - record: site:last_outage_low_seconds
         expr: >-
-          min by (namespace, env, environment, team, scope) (
+          min by (namespace, env, environment, team, service, scope) (
             ha_last_outage_low_seconds{service="site",scope="all",exported_service=""}
             and (
               (
@@ -1818,10 +1818,51 @@ groups:
             )
           )
 
-      - alert: SiteRtoMissed
+      # When an outage ended that was within the objective, once all exporters were scraped.
+      - record: site:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
-            max by (namespace, env, environment, team, scope) (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+            )
+            < time() - 90
+          )
+          and (
+            (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
+            <= on (namespace, env, environment, team) group_left ()
+              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+          )
+
+      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
+      # and leave only one that could not reach the service for longer.
+      - record: site:reportable_outage_seconds
+        expr: >-
+          site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s])
+          unless (
+            max by (namespace, env, environment, team, service, scope) (
+              (
+                ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+            )
+            < max_over_time(site:acceptable_outage_end_timestamp_seconds[65m]) + 5
+          )
+
+      - alert: SiteRtoMissed
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            (
               min by (namespace, env, environment, team, service, scope) (
                 ha_open_outage_seconds{service="site",scope="all",exported_service=""}
                 and present_over_time(ha_open_outage_seconds[89s])
@@ -1832,7 +1873,7 @@ groups:
                 ) == 0
               )
             )
-            or (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
+            or (site:reportable_outage_seconds and present_over_time(site:reportable_outage_seconds[89s]))
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})

@@ -8,6 +8,8 @@ from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFil
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
 AT = 'at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC'
+# `true_time` gives slightly different results for one timestamp, because scrapes take time.
+_CLOCK_JITTER_SECONDS = 5
 
 
 def causes(service: str, scope_label: str = "scope", only: str = "", and_those_of: str = "") -> str:
@@ -260,10 +262,27 @@ def reported_outage(prefix: str, match: str) -> Named:
             and on (service, scope) max by (service, scope) (fresh(ha_service_up{{{match}}})) == 0""")
 
 
+def reportable_outage(prefix: str, match: str, within_objective: str) -> list[Rule]:
+    """Records PREFIX:reportable_outage_seconds from PREFIX:last_outage_low_seconds, which `within_objective` compares."""
+    low, acceptable = f"{prefix}:last_outage_low_seconds", f"{prefix}:acceptable_outage_end_timestamp_seconds"
+    end = f"max by (service, scope) (true_time(ha_last_outage_end_timestamp_seconds{{{match}}}))"
+    return [
+        record(
+            acceptable, stays_true=True,
+            why="When an outage ended that was within the objective, once all exporters were scraped.",
+            expr=f"{end} < time() - 90 and on (service, scope) {low} {within_objective}"),
+        record(
+            f"{prefix}:reportable_outage_seconds",
+            why="""
+                The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go
+                away, and leave only one that could not reach the service for longer.""",
+            expr=f"{low} unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}")]
+
+
 def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) -> list[Rule]:
     """What `rto_missed` compares with PREFIX:rto_objective_seconds. spans_sites: the file has the rules of `behind_link`."""
     unless_behind_link = f"unless on (service, scope) {last_outage_behind_link(prefix, match)}" if spans_sites else ""
-    too_long = f"{prefix}:last_outage_low_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
+    too_long = f"{prefix}:reportable_outage_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
     overdue = f"{prefix}:overdue_outage_seconds"
     open_too_long = f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"
     return [
@@ -294,6 +313,7 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                   )
                 )
                 {unless_behind_link}"""),
+        *reportable_outage(prefix, match, f"<= on (service, scope) {prefix}:rto_objective_seconds"),
         record(
             f"{prefix}:missed_outage_end_timestamp_seconds",
             why="""
@@ -369,10 +389,10 @@ def rto_missed(prefix: str) -> str:
     return f"""(
               {prefix}:overdue_outage_seconds
               or
-              ({prefix}:last_outage_low_seconds > on (service, scope) {prefix}:rto_objective_seconds)
+              ({prefix}:reportable_outage_seconds > on (service, scope) {prefix}:rto_objective_seconds)
               or
               (
-                max_over_time({prefix}:last_outage_low_seconds[1h])
+                max_over_time({prefix}:reportable_outage_seconds[1h])
                 and on (service, scope)
                 time() - max_over_time({prefix}:missed_outage_end_timestamp_seconds[1h])
                   < scalar({prefix}:event_window_seconds)

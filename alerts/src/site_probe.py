@@ -3,7 +3,7 @@ from collections.abc import Callable
 
 from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
 from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    name_conflict, no_exporter, nothing_shared, reported_outage)
+                    name_conflict, no_exporter, nothing_shared, reportable_outage, reported_outage)
 from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
@@ -766,14 +766,15 @@ RULES: list[Rule] = [
     record(
         "site:last_outage_low_seconds",
         expr="""
-            min by (scope) (
+            min by (service, scope) (
               ha_last_outage_low_seconds{service="site",scope="all"}
               and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(site:event_window_seconds)
             )"""),
+    *reportable_outage("site", 'service="site",scope="all"', '<= on () group_left () max(ha_rto_objective_seconds{service="site"})'),
     alert(
         "SiteRtoMissed", P2,
         expr="""
-            (max by (scope) (site:reported_outage_seconds:fresh) or site:last_outage_low_seconds)
+            max by (scope) (site:reported_outage_seconds:fresh or site:reportable_outage_seconds)
             > on () group_left () max(ha_rto_objective_seconds{service="site"})""",
         summary="""
             {{ $labels.scope }} sites: some users were without the service for at least {{ $value |

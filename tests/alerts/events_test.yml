@@ -214,6 +214,34 @@ tests:
           - {labels: '{scope="b"}', value: 1}
           - {labels: '{scope="c"}', value: 1}
 
+  - name: "PostgresRtoMissed: quiet for an outage that only x saw, after y has restarted (a) or gone (b), and x was away;
+      but not for a long outage after that (c), or if y had only not yet reported it (d)"
+    interval: 1m
+    input_series:
+      - {series: 'sentinel_exporter_start_time_seconds{instance="y",job="j"}', values: -9000x4 290x25}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="a"}', values: 120x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="a",instance="x",job="j"}', values: 290x9 stale _x6 290x12}
+      - {series: 'ha_last_outage_start_timestamp_seconds{service="postgres",scope="a",instance="x",job="j"}', values: -290x9 stale _x6 -290x12}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="a",instance="x",job="j"}', values: 0x9 stale _x6 1x12}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="a",instance="y",job="j"}', values: 0.25x30}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="b"}', values: 120x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="b",instance="x"}', values: 290x30}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="b",instance="x"}', values: 0x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="b",instance="y"}', values: 20x4 stale}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="b",instance="y"}', values: -270x4 stale}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="c"}', values: 120x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="c",instance="x"}', values: 20x2 125x27}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="c",instance="x"}', values: 0x2 126x27}
+      - {series: 'ha_rto_objective_seconds{service="postgres",scope="d"}', values: 120x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="d",instance="x"}', values: 290x30}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="d",instance="x"}', values: 0x30}
+      - {series: 'ha_last_outage_low_seconds{service="postgres",scope="d",instance="y"}', values: 20 290x29}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="postgres",scope="d",instance="y"}', values: -900 0x29}
+    promql_expr_test:
+      - eval_time: 30m
+        expr: 'group by (scope) (last_over_time(ALERTS{alertname="PostgresRtoMissed"}[30m]))'
+        exp_samples: [{labels: '{scope="c"}', value: 1}, {labels: '{scope="d"}', value: 1}]
+
   - name: "PostgresDataLost: tells of more than the objective allows, if one of two observers proves it; b
       boundary, c missing objective, d long ago, before a small one, do not"
     interval: 1m

@@ -307,7 +307,7 @@
 - {rule: PostgresRtoMissed, name: closed outages only,
    old: "postgres:overdue_outage_seconds or", new: ""}
 - {rule: PostgresRtoMissed, name: a short open outage hides the long one,
-   old: "postgres:overdue_outage_seconds or (postgres:last_outage_low_seconds >", new: "((postgres:reported_outage_seconds:fresh or postgres:last_outage_low_seconds) >"}
+   old: "postgres:overdue_outage_seconds or (postgres:reportable_outage_seconds >", new: "((postgres:reported_outage_seconds:fresh or postgres:reportable_outage_seconds) >"}
 - {rule: "postgres:rto_objective_seconds", alert: PostgresRtoMissed, name: reading counts, too,
    old: "postgres|postgres_rw", new: "postgres.*"}
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: maximum over observers,
@@ -317,6 +317,12 @@
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: who has just started is a witness,
    old: "< on (service, scope) group_left ()\n                max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))",
    new: "< 1e12"}
+- {rule: "postgres:reportable_outage_seconds", alert: PostgresRtoMissed, name: an acceptable outage is forgotten in a gap,
+   old: "acceptable_outage_end_timestamp_seconds[65m]", new: "acceptable_outage_end_timestamp_seconds[5m]"}
+- {rule: "postgres:reportable_outage_seconds", alert: PostgresRtoMissed, name: the end of an outage is the same in each scrape,
+   old: "[65m]) + 5", new: "[65m]) + 0.001"}
+- {rule: "postgres:acceptable_outage_end_timestamp_seconds", alert: PostgresRtoMissed, name: acceptable before all were scraped,
+   old: "< time() - 90", new: "<= time()"}
 - {rule: PostgresRtoMissed, name: a short outage ends it,
    old: "max_over_time(postgres:missed_outage_end_timestamp_seconds[1h])",
    new: "postgres:missed_outage_end_timestamp_seconds"}
@@ -601,7 +607,7 @@
    old: "and time() - true_time(ha_last_outage_end_timestamp_seconds) < scalar(redis:event_window_seconds)", new: ""}
 - {rule: "redis:last_outage_low_seconds", alert: RedisRtoMissed, name: who saw nothing is not heard,
    old: "0 * ha_look_interval_seconds", new: "9999 * ha_look_interval_seconds"}
-- {rule: RedisRtoMissed, name: boundary, old: "(redis:last_outage_low_seconds > on", new: "(redis:last_outage_low_seconds >= on"}
+- {rule: RedisRtoMissed, name: boundary, old: "(redis:reportable_outage_seconds > on", new: "(redis:reportable_outage_seconds >= on"}
 - {rule: RedisRtoMissed, name: not while it is open,
    old: "redis:overdue_outage_seconds or", new: ""}
 - {rule: "redis:lost_seconds:low", alert: RedisWritesLost, name: minimum over observers, old: max by, new: min by}
@@ -744,7 +750,7 @@
    new: "pihole:missed_outage_end_timestamp_seconds"}
 - {rule: "pihole:overdue_outage_seconds", alert: PiholeRtoMissed, name: boundary of an open one,
    old: "> on", new: ">= on"}
-- {rule: PiholeRtoMissed, name: boundary of one that is over, old: "(pihole:last_outage_low_seconds > on", new: "(pihole:last_outage_low_seconds >= on"}
+- {rule: PiholeRtoMissed, name: boundary of one that is over, old: "(pihole:reportable_outage_seconds > on", new: "(pihole:reportable_outage_seconds >= on"}
 - {rule: "pihole:none_resolves", alert: PiholeRtoMissed, name: whoever sees none is right, old: max(, new: min(}
 - {rule: "pihole:none_resolves", alert: PiholeRtoMissed, name: no freshness guard,
    old: "[90s]", new: "[1d]"}

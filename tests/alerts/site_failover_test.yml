@@ -169,6 +169,17 @@ tests:
                 all sites: some users were without the service for at least 6m 40s, longer than the objective
       - {eval_time: 65m, alertname: SiteRtoMissed}
 
+  - name: "SiteRtoMissed: quiet after the exporter that saw a short outage has gone"
+    interval: 1m
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",instance="x"}', values: 300x15}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",instance="x"}', values: 400x15}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",instance="x"}', values: 0x15}
+      - {series: 'ha_last_outage_low_seconds{service="site",scope="all",instance="y"}', values: 60x4 stale}
+      - {series: 'ha_last_outage_end_timestamp_seconds{service="site",scope="all",instance="y"}', values: -340x4 stale}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: SiteRtoMissed}
+
   - name: "SiteFailoverOverdue: quiet while the site serves its users"
     interval: 15s
     input_series:
