@@ -42,6 +42,27 @@ tests:
               summary: "p: a failover to site a now would lose 5m 1s of writes"
       - {eval_time: 5m, alertname: PostgresRpoAtRisk}
 
+  - name: "PostgresRpoAtRisk and PostgresReplicationLag: neither begins while the cluster has no leader (a)"
+    interval: 15s
+    input_series:
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="a"}', values: 1x20}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="a"}', values: 300x20}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="a"}', values: 10x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="a",target_site="s",member="m"}', values: 1x20}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="a",target_site="s",member="m"}', values: 999x20}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="a",target_site="s",member="m"}', values: 999x20}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="b"}', values: 300x20}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="b"}', values: 10x20}
+      - {series: 'postgres_ha_member_up{pg_cluster="b",target_site="s",member="m"}', values: 1x20}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="b",target_site="s",member="m"}', values: 999x20}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="b",target_site="s",member="m"}', values: 999x20}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: 'group by (alertname, pg_cluster) (ALERTS{alertname=~"PostgresRpoAtRisk|PostgresReplicationLag"})'
+        exp_samples:
+          - {labels: '{alertname="PostgresRpoAtRisk",pg_cluster="b"}', value: 1}
+          - {labels: '{alertname="PostgresReplicationLag",pg_cluster="b"}', value: 1}
+
   - name: "PostgresRpoAtRisk: of two observers that see the member the larger loss (a); leftovers of one
       are no evidence (b)"
     interval: 15s
