@@ -43,13 +43,13 @@ std::optional<DataSize> SizeAfter(const std::optional<DataSize>& known, const st
 DataMark MarkOf(const std::string& label, const SqlLook& look, const DataMark& before, const Now& now) {
   const DataMark same = look.system_identifier == before.system_identifier ? before : DataMark();
   const long long position = look.position.value_or(0);
-  const auto flushed = look.commits ? look.commits->flushed : std::nullopt;
+  const long long flushed = look.commits ? look.commits->flushed.value_or(same.flushed) : same.flushed;
   return {.member = label,
           .system_identifier = look.system_identifier,
           .major_version = look.version / 10000,
           .timeline = look.timeline.value_or(0),
           .position = position,
-          .flushed = std::min(position, flushed.value_or(same.flushed)),
+          .flushed = std::min(position, flushed),
           .next_transaction = look.next_transaction.value_or(0),
           .start_microseconds = StartOf(look),
           .seen_unix_seconds = now.unix_seconds,
