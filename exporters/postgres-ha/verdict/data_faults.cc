@@ -33,7 +33,8 @@ Causes OfDamagedPages(const ClusterSnapshot& cluster, const MemberSnapshot& m, c
   const double failed = *health.checksum_failure_unix_seconds - m.sql->clock_offset_seconds.value_or(0);
   const double new_since =
       std::max(cluster.watched_since_unix_seconds, cluster.now.unix_seconds - kChecksumFailureHoldsSeconds);
-  return failed >= new_since ? Causes{{&cause::kChecksumFailures, m.label}} : Causes();
+  if (failed < new_since) return {};
+  return {{&cause::kChecksumFailures, m.label}};
 }
 
 Causes WithMissingData(const ClusterSnapshot& cluster, Causes causes) {

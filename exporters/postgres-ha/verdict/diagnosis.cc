@@ -21,7 +21,8 @@ Causes OfSplitBrain(const ClusterSnapshot& cluster) {
     return others;
   }
   Append(reported_leaders, others);
-  return reported_leaders.empty() ? Causes{{&cause::kTwoLeaders}} : reported_leaders;
+  if (reported_leaders.empty()) return {{&cause::kTwoLeaders}};
+  return reported_leaders;
 }
 
 // Raises the causes that are less severe than the fault that they explain.
@@ -45,7 +46,8 @@ const MemberSnapshot* FirstWithPromotion(const ClusterSnapshot& cluster, Tri pro
 Causes OfCommitsAfterPromotion(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const bool would_hang =
       cluster.leading_site().SharesClusterWith(m.id.site) && OutlookForCommits(cluster, m).continues.IsNo();
-  return would_hang ? Causes{{&cause::kAloneAfterwards, m.label}} : Causes();
+  if (!would_hang) return {};
+  return {{&cause::kAloneAfterwards, m.label}};
 }
 
 // Names the member to promote manually, or else why each member is not eligible.
@@ -146,7 +148,8 @@ Causes OfSilentLeadingSite(const ClusterSnapshot& cluster) {
   const SiteSnapshot& site = cluster.leading_site();
   const bool another_responds =
       std::ranges::any_of(cluster.members, [&](auto& m) { return m.id.site != site.name && m.responds; });
-  return another_responds && IsSilent(cluster, site) ? Causes{{&cause::kSiteSilent, site.name}} : Causes();
+  if (!another_responds || !IsSilent(cluster, site)) return {};
+  return {{&cause::kSiteSilent, site.name}};
 }
 
 // A refused connection remains a cause, because it shows that the member's machine may be up.
