@@ -24,7 +24,9 @@ P0_WITHOUT_OUTAGE = {"SiteDown": "It lasts until the failed site is back, althou
 AGREEMENT_EXCEPTIONS: dict[str, str] = {
     "redis-retired": "The status warns that no master is left, which was intended.",
 }
+_ONLY_EVENTS_SHOW_IT = {"redis-advice-master-outlives-aborted-failover": "Only the Sentinels' events show their pause after an attempt."}
 RESTART_EXCEPTIONS: dict[str, str] = {
+    **_ONLY_EVENTS_SHOW_IT,
     **dict.fromkeys(("pg-healthy-new-authority", "pg-incident-exporter-locked-out", "pg-expired",
                      "pg-incident-certificate-of-other-host", "pg-incident-certificate-of-other-authority",
                      "pg-advice-hung-last-member"),
@@ -37,6 +39,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
 }
 ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for their role's only session."}
 FIRST_START_EXCEPTIONS: dict[str, str] = {
+    **_ONLY_EVENTS_SHOW_IT,
     "kubernetes-zalando": "Neither Patroni nor DNS lists the failed member any more, and no number of members is configured.",
     "redis-older-snapshot": "The servers keep no sign of the lost writes.",
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",
