@@ -98,7 +98,11 @@ def writer(host: str, persistent: bool = True, statement: str = "insert into wri
         if persistent:
             kept.append(connection)
 
-    return Client(write, lambda: [row[0] for row in sql(host, "select number from writes", **where)], interval_seconds)
+    def stored() -> list[int]:
+        # The fault may be a lock on this table.
+        return [row[0] for row in sql(host, "set local lock_timeout = '5s'; select number from writes", **where)]
+
+    return Client(write, stored, interval_seconds)
 
 
 def initdb(host: Host, programs: str, directory: str = "data", encoding: str = "UTF8", options: Sequence[str] = ()) -> None:
