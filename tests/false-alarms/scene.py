@@ -242,8 +242,8 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
     end = began + (chosen.seconds if timing.seconds is None else timing.seconds)
     ends_early = timing.quick and not scene.operator and judge.may_end_early(chosen.expected)
     while True:
+        now = time.monotonic()  # An observation can take minutes, if the client's read waits in a full pool.
         seen = scene.see()
-        now = time.monotonic()
         is_right = not judge.faults(chosen.expected, seen)
         violations = properties.violations(name, seen, chosen.expected.is_cache)
         if violations or not is_right:
@@ -262,7 +262,7 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         awaits_rules = awaits_firing or awaits_tickets or predates_scrape
         if now >= due and not (awaits_rules or is_settling or has_early_ticket and (violations or not is_right)):
             break
-        time.sleep(4 if ends_early or now >= end else end - now)
+        time.sleep(4 if ends_early or now >= end else max(0, end - time.monotonic()))
     if scene.operator:
         scene.operator.stop()
     network.observer.write("metrics.log", scene.exporter.get())
