@@ -45,6 +45,8 @@ FIRST_START_EXCEPTIONS: dict[str, str] = {
     **dict.fromkeys(("redis-data-undeclared-volume-lost", "redis-data-store-loses-configuration", "redis-data-queue-flushed",
                      "redis-data-killed-between-snapshots", "pg-data-empty-volume", "pg-data-older-copy", "pg-data-empty-upgrade", "pg-data-dropped"),
                     "The server keeps no sign of the data that it had."),
+    **dict.fromkeys(("redis-advice-replica-has-last-copy", "redis-advice-stopped-replica-has-last-copy"),
+                    "Only the master is configured, and it keeps no sign of its lost data or its former replica."),
     "redis-often-down": "The outages are over when that exporter starts.",
     "backup-rotated-away": "No file of the usual size is left.",
     "backup-emptied-cluster": "pgBackRest has expired the only backup of the usual size.",
