@@ -543,7 +543,7 @@ groups:
             )
           )
 
-      # When an outage ended that was within the objective, once all exporters were scraped.
+      # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: pihole:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
@@ -566,8 +566,8 @@ groups:
             )
           )
 
-      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
-      # and leave only one that could not reach the service for longer.
+      # The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
+      # removed, and the remaining one may have been cut off from the service for longer.
       - record: pihole:reportable_outage_seconds
         expr: >-
           pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s])

@@ -2330,8 +2330,9 @@ groups:
             and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
           )
 
-      # When an outage ended that was within the objective, once all exporters were scraped. Only writes have an objective.
-      # The read port is down after every failover in a cluster of two, which PostgresReadRouteDown reports.
+      # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped. Only
+      # writes have an objective. The read port is down after every failover in a cluster of two, which PostgresReadRouteDown
+      # reports.
       - record: postgres:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
@@ -2354,8 +2355,8 @@ groups:
             )
           )
 
-      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
-      # and leave only one that could not reach the service for longer.
+      # The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
+      # removed, and the remaining one may have been cut off from the service for longer.
       - record: postgres:reportable_outage_seconds
         expr: >-
           postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s])

@@ -2031,7 +2031,7 @@ groups:
             and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
           )
 
-      # When an outage ended that was within the objective, once all exporters were scraped.
+      # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: redis:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
@@ -2054,8 +2054,8 @@ groups:
             )
           )
 
-      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
-      # and leave only one that could not reach the service for longer.
+      # The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
+      # removed, and the remaining one may have been cut off from the service for longer.
       - record: redis:reportable_outage_seconds
         expr: >-
           redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s])

@@ -1818,7 +1818,7 @@ groups:
             )
           )
 
-      # When an outage ended that was within the objective, once all exporters were scraped.
+      # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: site:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
@@ -1840,8 +1840,8 @@ groups:
               max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
 
-      # The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go away,
-      # and leave only one that could not reach the service for longer.
+      # The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
+      # removed, and the remaining one may have been cut off from the service for longer.
       - record: site:reportable_outage_seconds
         expr: >-
           site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s])

@@ -269,13 +269,13 @@ def reportable_outage(prefix: str, match: str, within_objective: str) -> list[Ru
     return [
         record(
             acceptable, stays_true=True,
-            why="When an outage ended that was within the objective, once all exporters were scraped.",
+            why="The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.",
             expr=f"{end} < time() - 90 and on (service, scope) {low} {within_objective}"),
         record(
             f"{prefix}:reportable_outage_seconds",
             why="""
-                The last outage, unless it has proved to be within the objective. The exporter that proved it may restart or go
-                away, and leave only one that could not reach the service for longer.""",
+                The last outage, unless it has proved to be within the objective. The exporter that proved this may restart or be
+                removed, and the remaining one may have been cut off from the service for longer.""",
             expr=f"{low} unless on (service, scope) {end} < max_over_time({acceptable}[65m]) + {_CLOCK_JITTER_SECONDS}")]
 
 

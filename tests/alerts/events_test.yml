@@ -214,8 +214,8 @@ tests:
           - {labels: '{scope="b"}', value: 1}
           - {labels: '{scope="c"}', value: 1}
 
-  - name: "PostgresRtoMissed: quiet for an outage that only x saw, after y has restarted (a) or gone (b), and x was away;
-      but not for a long outage after that (c), or if y had only not yet reported it (d)"
+  - name: "PostgresRtoMissed: an outage stays acceptable after its witness restarts (a) or is removed (b). The alert fires
+      for a later long outage (c), and if the second exporter is merely scraped later (d)"
     interval: 1m
     input_series:
       - {series: 'sentinel_exporter_start_time_seconds{instance="y",job="j"}', values: -9000x4 290x25}
