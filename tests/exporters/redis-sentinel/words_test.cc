@@ -2,6 +2,7 @@
 // replaced by "xyzzy" and each field is removed, one at a time.
 #include <functional>
 #include <random>
+#include <set>
 
 #include <gtest/gtest.h>
 
@@ -205,6 +206,14 @@ void TryList(Reply& list, const std::string& whose, const Check& check) {
     }
 }
 
+// These mutations give the response of a server in another state, which deserves another verdict.
+const std::set<std::string> kOtherStates = {
+    // The word is a valid host name, so the node follows a stranger.
+    "a replica is announced: master with another master_host than 10.88.0.1",
+    // Only this field shows a FAILOVER, and Redis before 6.2 has neither.
+    "in FAILOVER: master without master_failover_state",
+};
+
 // One in this many mutations of the unhealthy servers is tried.
 constexpr unsigned kOneOf = 8;
 
@@ -225,6 +234,7 @@ TEST_P(UnknownWords, NeverFlipAVerdict) {
     }
     const Check check = [&](const std::string& what) {
       if (&form != &Forms()[0] && random() % kOneOf != 0) return;
+      if (kOtherStates.contains(form.name + ": " + what)) return;
       ++tried;
       const Claims now = Judge(a);
       for (auto& [claim, is] : now) {
