@@ -18,8 +18,6 @@ Program::Program(const std::string& file, const std::string& config, const Optio
                   {file, "--web.listen-address=127.0.0.1:0", "--config.file=" + directory_ / "config.yml"});
   if (options.keeps_state) command_.push_back("--state.dir=" + state_directory());
   command_.insert(command_.end(), options.flags.begin(), options.flags.end());
-  // It ends without joining its threads, as it promises: no leak.
-  environment_.emplace_back("TSAN_OPTIONS", "report_thread_leaks=0");
   Start();
 }
 

@@ -1,8 +1,6 @@
 # shellcheck shell=bash
 # What tests/run and tests/gate/run share: building a preset, and running its tests. They start in the top folder.
 
-# The programs end without joining their threads, as they promise; that is no leak.
-export TSAN_OPTIONS=${TSAN_OPTIONS-report_thread_leaks=0}
 jobs=$(nproc)
 # shellcheck disable=SC2034  # The scripts use it.
 pool=$((4 * jobs + 1))  # Most tests wait.
