@@ -36,6 +36,7 @@ RESTART_EXCEPTIONS: dict[str, str] = {
     "redis-often-down": "The outages are over when that exporter returns.",
     **dict.fromkeys(("redis-older-snapshot", "redis-data-killed-between-snapshots"),
                     "The lost writes were made while that exporter was stopped."),
+    "redis-data-cache-database-flushed": "That exporter finds two empty databases, and Redis does not say which one was flushed.",
 }
 ONLY_ONE_EXPORTER = {"pg-pool-of-one": "Further exporters would compete for their role's only session."}
 FIRST_START_EXCEPTIONS: dict[str, str] = {
