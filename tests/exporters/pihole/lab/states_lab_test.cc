@@ -99,10 +99,9 @@ TEST_F(PiholeStatesLab, StoppedAndHungHaveTheirNamesAndNothingStaleRemains) {
   program.Await(20 * kSlower, "well again", [](const Page& p) { return Is(p, "pi", "ok"); });
   fake.Stop();
   Page page = program.Await(20 * kSlower, "stopped", [](const Page& p) {
-    return Is(p, "pi", "stopped");
+    return Is(p, "pi", "stopped") && ServiceUp(p, "all") == "0";  // An outage needs several failed polls.
   });
   EXPECT_TRUE(page.Is("pihole_filtering", {}, 0));
-  EXPECT_EQ(ServiceUp(page, "all"), "0") << page.Lines("ha_service_up");
   fake.Start();
   program.Await(20 * kSlower, "started", [](const Page& p) { return Is(p, "pi", "ok"); });
 }

@@ -59,18 +59,19 @@ class HaproxyLab : public LabTest {
 
 TEST_F(HaproxyLab, SendsSessionsWhereTheyBelong) {
   Exporter exporter(WithHaproxy());
-  Page page = exporter.Await(20, "HAProxy is seen", AllAsItShould);
   std::string leader = lab.Leader(), replica = lab.Replica();
-  EXPECT_TRUE(Both(page, "up", {{"target_site", "on-premise"}}, 1));
   Labels rw = {{"proxy", "primary"}, {"server", leader}};
+  // The cloud's walreceiver stays connected to this port. Other sessions come and go after a switchover.
+  Page page = exporter.Await(20, "HAProxy is seen with one session", [&](const Page& p) {
+    return AllAsItShould(p) && Both(p, "server_sessions", rw, 1);
+  });
+  EXPECT_TRUE(Both(page, "up", {{"target_site", "on-premise"}}, 1));
   Labels up = rw, down = {{"proxy", "primary"}, {"server", replica}, {"state", "down"}};
   up["state"] = "up";
   up["check_status"] = "L7OK";
   EXPECT_TRUE(Both(page, "server_info", up, 1));
   EXPECT_TRUE(Both(page, "server_info", down, 1));
   EXPECT_FALSE(page.Has("postgres_ha_haproxy_server_session_limit"));  // there is none
-  // The cloud's walreceiver comes through this port.
-  EXPECT_TRUE(Both(page, "server_sessions", rw, 1));
   EXPECT_TRUE(Both(page, "server_queue", rw, 0));
   // By address on the socket, by name on the page, which hides addresses.
   EXPECT_TRUE(Both(page, "routing_mismatch",
