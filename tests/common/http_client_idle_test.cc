@@ -1,4 +1,7 @@
 // A server that closes idle connections is healthy, however it closes them.
+#include <netinet/tcp.h>
+#include <poll.h>
+
 #include <semaphore>
 #include <tuple>
 
@@ -69,6 +72,9 @@ class ImpatientServer {
 
  private:
   void Serve(const Socket& socket) {
+    // Without this, the closing might wait for an acknowledgement, and arrive before or after the next request.
+    const int on = 1;
+    setsockopt(socket.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     TlsSession tls(socket, certificate_, nullptr, http2_);
     resumed_ += tls.resumed();
     const auto is_complete = http2_ ? IsCompleteHttp2Request : IsCompleteHttp1Request;
@@ -96,7 +102,9 @@ class ImpatientServer {
     if (closing_ == kCloseNotify || closing_ == kOnlyFin || closing_ == kFarewell) shutdown(socket.fd(), SHUT_WR);
     if (closing_ == kReset) Reset(socket);
     closed_.release();
-    Deadline::In(20s).Wait(socket.fd(), POLLIN);
+    // The next request comes on this connection or on a new one. libcurl 8 may keep this one open meanwhile.
+    pollfd either[] = {{socket.fd(), POLLIN, 0}, {peer_.listening_fd(), POLLIN, 0}};
+    poll(either, 2, 20'000);
     if (closing_ == kResetOnRequest) Reset(socket);
     if (closing_ == kCloseOnRequest) tls.SendCloseNotify();
   }

@@ -20,6 +20,7 @@ class Peer {
     thread_.join();
   }
   int port() const { return listener_.port; }
+  int listening_fd() const { return listener_.socket.fd(); }
   int connections() const { return connections_; }
 
  private:
