@@ -43,6 +43,7 @@ _LEADER_TIMES_OUT = f"""(
 _CHECKS_TIME_OUT = f"""group by (target_site) (
     site_check_failure_info{{{_OWN},reason=~"connect_timeout|unreachable"}}
     or {_SILENT_CHECKS} and on (target_site) last_over_time(site_observer_info[1d]))"""
+_MACHINES_RESPOND = f"({SERVERS_RESPOND} or fresh(site_observer_info))"
 # The sites from which nothing arrives, although they have servers. If such a site serves its users, the link to it is down.
 UNREACHED = f"""(
     (
@@ -51,7 +52,11 @@ UNREACHED = f"""(
       unless on (target_site) {_CHECKS_RESPOND}
       or {_LEADER_TIMES_OUT}
     )
-    unless on (target_site) ({SERVERS_RESPOND} or fresh(site_observer_info)))"""
+    unless on (target_site) {_MACHINES_RESPOND})"""
+_TIMEOUTS = f'site_check_failures_total{{{_OWN},reason=~"connect_timeout|unreachable"}}'
+_CHECKS_PASS_AGAIN = f"""(
+    {_TIMEOUTS} unless {_TIMEOUTS} == {_TIMEOUTS} offset 1m
+    unless on (job, instance, target_site, check) site_check_failure_info)"""
 
 
 def behind_link(service: str, silent: str) -> list[Rule]:
@@ -67,22 +72,27 @@ def behind_link(service: str, silent: str) -> list[Rule]:
         {silent} * on (scope) group_left () {began}
         >= on (target_site) group_left () max by (target_site) (true_time({_PASSED}) - {_OUTAGE_MARGIN_SECONDS})
         unless on (target_site) site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}}"""
+    # The scrape that shows the link's return may be newer than the one that shows the outage.
+    link_has_just_returned = f"""(
+        ({_CHECKS_PASS_AGAIN} or last_over_time({service}:unreached_sites[1m]) and on (target_site) {_MACHINES_RESPOND})
+        unless on (target_site) min_over_time({service}:site_up:fresh[3m]) == 0)"""
     return [
         threshold(f"{service}:link_check_seconds", 45, "How long site-probe's checks of a site may need to notice a broken link."),
         threshold(f"{service}:link_alert_seconds", 180, "How long an outage behind a broken link waits for SiteLinkDown."),
         record(f"{service}:site_up:fresh", SITE_UP),
+        record(f"{service}:unreached_sites", UNREACHED),
         record(
             f"{service}:behind_link",
             why="""
                 A site that serves its users is not lost, so its servers may only be out of reach. A check that has passed since the
-                outage began proves that the link works. Without SiteLinkDown, the outage pages after all. The value is the
-                time of the evaluation. When the link returns, the site responds a moment before the outage ends, so the last value
-                stays until later scrapes.""",
+                outage began proves that the link works, unless the link has only just returned. Without SiteLinkDown, the outage pages
+                after all. The value is the time of the evaluation. When the link returns, the site responds a moment before
+                the outage ends, so the last value stays until later scrapes.""",
             expr=f"""
                 time() * group by (scope) (
                   {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
                   or (
-                    {at_most("link_alert_seconds")} and on (target_site) {UNREACHED}
+                    {at_most("link_alert_seconds")} and on (target_site) ({UNREACHED} or {link_has_just_returned})
                     or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1

@@ -163,6 +163,65 @@ tests:
             exp_annotations:
               summary: "db: site home or the link to it is down; check by another path that its leader is off before you promote pgc1"
 
+  - name: "PostgresPromoteByHand: quiet if the link's return is scraped before the outage's end: the check of a passes again, and the
+      exporter beyond the link of c responds again; the last timeout of b is long past"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x1 1x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x1 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="a"}', values: _x4 50x1 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x1 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: _x4 1x1 stale}
+      - {series: 'postgres_ha_member_up{target_site="home",env="a"}', values: 0x20}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="a"}', values: 0+15x3 45 74+15x10}
+      - {series: 'site_check_failures_total{target_site="home",check="backend",reason="connect_timeout",env="a"}', values: _x5 1x10}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="b"}', values: 1x3 0x4 1x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="b"}', values: _x4 10+15x4 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="b"}', values: _x4 50x4 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="b"}', values: _x4 1x4 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="b"}', values: _x4 1x4 stale}
+      - {series: 'postgres_ha_member_up{target_site="home",env="b"}', values: 0x20}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 1x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="b"}', values: 0+15x3 45 74+15x10}
+      - {series: 'site_check_failures_total{target_site="home",check="backend",reason="connect_timeout",env="b"}', values: 1x20}
+      - {series: 'ha_service_up{service="postgres",scope="db",env="c"}', values: 1x3 0x4 1x10}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="c"}', values: _x4 10+15x4 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="c"}', values: _x4 50x4 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="c"}', values: _x4 1x4 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="c"}', values: _x4 1x4 stale}
+      - {series: 'postgres_ha_member_up{target_site="home",env="c"}', values: 0x20}
+      - {series: 'ha_service_up{service="site",scope="home",env="c"}', values: 1x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="c"}', values: 0+15x20}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="c"}', values: 0+15x3 45x4 134+15x10}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="c"}', values: _x4 1x4 stale}
+      - {series: 'site_observer_info{target_site="home",instance="home",env="c"}', values: 1x3 stale _x3 1x10}
+    alert_rule_test:
+      - eval_time: 150s
+        alertname: PostgresPromoteByHand
+        exp_alerts:
+          - exp_labels: {env: b, service: postgres, scope: db, pg_cluster: db, site: all, severity: critical, priority: P0,
+                         component: postgres}
+            exp_annotations:
+              summary: "db: site home or the link to it is down; check by another path that its leader is off before you promote pgc1"
+
+  - name: "A lost site whose checks pass again before its database has returned is not behind a broken link"
+    interval: 15s
+    input_series:
+      - {series: 'ha_service_up{service="postgres",scope="db",env="a"}', values: 1x3 0x9 1x16}
+      - {series: 'ha_open_outage_seconds{service="postgres",scope="db",env="a"}', values: _x4 10+15x9 stale}
+      - {series: 'ha_open_outage_start_timestamp_seconds{service="postgres",scope="db",env="a"}', values: _x4 50x9 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="site_silent",env="a"}', values: _x4 1x9 stale}
+      - {series: 'ha_cause_info{service="postgres",scope="db",who="pgc1",cause="only_by_hand",env="a"}', values: _x4 1x9 stale}
+      - {series: 'postgres_ha_member_up{target_site="home",env="a"}', values: 0x20}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 1x5 0x5 1x10}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="public",env="a"}', values: 0+15x3 45x7 180+15x10}
+      - {series: 'site_check_last_success_timestamp_seconds{target_site="home",check="backend",env="a"}', values: 0+15x3 45x7 180+15x10}
+      - {series: 'site_check_failure_info{target_site="home",check="backend",reason="connect_timeout",env="a"}', values: _x4 1x7 stale}
+      - {series: 'site_check_failures_total{target_site="home",check="backend",reason="connect_timeout",env="a"}', values: _x4 1+1x7 8x10}
+    promql_expr_test:
+      - {eval_time: 195s, expr: 'postgres:behind_link'}
+
   - name: "RedisNoMaster: quiet: a is behind a broken link, b was lost with its whole site; the master of c was on this side of the link,
       d has a replica to promote, the site of e responds, so does a server of f, g has no other site, and a check of h passes"
     interval: 15s
