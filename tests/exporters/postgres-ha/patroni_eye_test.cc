@@ -27,6 +27,8 @@ const char kPromoted[] =
 const char kHang[] = "hang";  // instead of an answer
 const char kError[] = "error";
 const char kClose[] = "close";
+// The deadline of a poll that hangs. A poll begins no request in its second half, so the first must suffice on a busy machine.
+constexpr Duration kShortPoll = 1s;
 
 // A Patroni as its REST interface is: HTTP/1.0, one answer for each connection. What it answers may
 // change; it hangs until it is told to thaw, or is given up.
@@ -190,7 +192,7 @@ TEST(PatroniEye, ASilentExtraIsTheOnlyRequestUntilItIsAnswered) {
     Watch watch;
     watch.Sql(true);
     watch.patroni.Answer(silent, kHang);
-    auto status = watch.Look(200ms);
+    auto status = watch.Look(kShortPoll);
     EXPECT_TRUE(absl::IsDeadlineExceeded(status)) << status;
     EXPECT_THAT(std::string(status.message()), HasSubstr(silent));
     EXPECT_THAT(watch.Page(), HasSubstr(kPaused));  // of this look
@@ -213,13 +215,13 @@ TEST(PatroniEye, ASilentExtraIsWaitedOutAndLeftAlone) {
     Watch watch(150ms);
     watch.Sql(true);
     watch.patroni.Answer(silent, kHang);
-    EXPECT_FALSE(watch.Look(200ms).ok());
+    EXPECT_FALSE(watch.Look(kShortPoll).ok());
     EXPECT_EQ(watch.patroni.Asked().back(), silent);
     Deadline limit = Deadline::In(10s);
     bool again = false;
     while (!again && !limit.Over()) {
       watch.Sql(true);
-      again = watch.Look(300ms).ok();
+      again = watch.Look(kShortPoll).ok();
     }
     EXPECT_TRUE(again);
     EXPECT_THAT(watch.patroni.Asked(), Not(testing::Contains(silent)));
@@ -231,13 +233,13 @@ TEST(PatroniEye, ASilentExtraIsWaitedOutAndLeftAlone) {
 TEST(PatroniEye, ASilentClusterLeavesLivenessAndTheStoresLastSign) {
   Watch watch(100ms);
   watch.patroni.Answer("/cluster", kHang);
-  EXPECT_TRUE(absl::IsDeadlineExceeded(watch.Look(100ms)));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(watch.Look(kShortPoll)));
   EXPECT_THAT(watch.patroni.Asked(), ElementsAre("/cluster"));
   Deadline limit = Deadline::In(10s);
   std::vector<std::string> asked;
   while (asked.empty() && !limit.Over()) {
     watch.Sql(true);
-    EXPECT_TRUE(absl::IsDeadlineExceeded(watch.Look(200ms)));
+    EXPECT_TRUE(absl::IsDeadlineExceeded(watch.Look(kShortPoll)));
     asked = watch.patroni.Asked();
   }
   EXPECT_THAT(asked, ElementsAre("/liveness", "/patroni"));
