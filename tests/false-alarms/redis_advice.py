@@ -295,6 +295,8 @@ def redis_advice_clients_stay_on_replica(scene: Scene) -> None:
     site.clients.append(scene.client)
     site.obey()
     until("the client is served again", lambda: scene.client.is_steady(1), 150)
+    # The exporter counts rejections for 90 s, in which their share falls and their cause changes.
+    until("the rejections are past", lambda: "_to_replica" not in scene.exporter.get("/metrics"), 120, pause=2)
 
 
 # Repairs that are tried first while their check must refuse them, or the other way round.
