@@ -175,7 +175,7 @@ def redis_incident_job_queue_full(scene: Scene) -> None:
     repeat(one_second, pause=0)
 
 
-@setup(up=1, seconds=60)
+@setup(up=1, is_cache=True, seconds=60)
 def redis_healthy_full_cache(scene: Scene) -> None:
     """A cache with allkeys-lru is full and evicts."""
     connection = connect(plain(scene, "maxmemory 4mb", "maxmemory-policy allkeys-lru").address)
