@@ -88,8 +88,9 @@ def watch_router(scene: Scene, **check: Any) -> Machine:
 
 @setup(seconds=200, warns="SiteCheckFailsOften", says="% of the time: it loses packets")
 def site_incident_packet_loss(scene: Scene) -> None:
-    """A router loses two packets in five, but never three in a row, so each poll passes."""
-    replies = itertools.cycle([False, True, False, True, True])
+    """A router loses three packets in seven, but never two in a row, so each poll passes."""
+    # The pattern lasts four polls, so that each of three exporters meets all of it.
+    replies = itertools.cycle([False, True, False, True, False, True, True])
     reply_to_pings(watch_router(scene), lambda _: next(replies))
 
 
