@@ -86,7 +86,7 @@ def watch_router(scene: Scene, **check: Any) -> Machine:
     return router
 
 
-@setup(seconds=200, warns="SiteCheckFailsOften", says="% of the time: it loses packets")
+@setup(seconds=300, warns="SiteCheckFailsOften", says="% of the time: it loses packets")
 def site_incident_packet_loss(scene: Scene) -> None:
     """A router loses three packets in seven, but never two in a row, so each poll passes."""
     # The pattern lasts four polls, so that each of three exporters meets all of it.
