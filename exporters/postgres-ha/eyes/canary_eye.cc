@@ -55,10 +55,16 @@ void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
 Instant CanaryEye::NextLogin() const {
   // A pooler's PAUSE waits for the session that is kept for the heartbeat.
   const bool holds_up_pooler = beating_ && session_.connection().shares_session();
-  const LoginPace::Request request{.check = LoginPace::Check::kCanary, .member = member_, .last = begun_,
-                                   .interval = holds_up_pooler ? std::min(interval_, kLongestHoldUp) : interval_,
-                                   .has_failed = refused_};
-  return board_->With([&](const DataSet& d) { return d.logins().NextLogin(request, Clock::now()); });
+  return board_->With([&](const DataSet& d) {
+    // Only a login starts the heartbeat, so a long interval would prolong each break in it.
+    const auto member = d.members().all().find(member_);
+    const bool owes_heartbeat =
+        heartbeat_interval_ > 0s && !beating_ && member != d.members().all().end() && member->second.Writable();
+    const Duration interval = holds_up_pooler || owes_heartbeat ? std::min(interval_, kLongestHoldUp) : interval_;
+    const LoginPace::Request request{.check = LoginPace::Check::kCanary, .member = member_, .last = begun_,
+                                     .interval = interval, .has_failed = refused_};
+    return d.logins().NextLogin(request, Clock::now());
+  });
 }
 
 bool CanaryEye::IsCompared() const {
@@ -140,6 +146,8 @@ Next CanaryEye::Sleep(absl::Status status) const {
   } else if (beating_) {
     // The session must end soon after that of the polls, however rare the heartbeats are.
     next.at = std::min({next.at, beat_ + heartbeat_interval_, Clock::now() + kPendingInterval});
+  } else if (heartbeat_interval_ > 0s) {
+    next.at = std::min(next.at, Clock::now() + kLongestHoldUp);  // The member may begin to accept writes.
   }
   next.asks_again = session_.asks_again();
   return next;
