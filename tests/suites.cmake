@@ -45,7 +45,7 @@ lab_tests(postgres-ha 1200 PostgreSQL::PostgreSQL
   BASIC TruthLab.FailoverAfterTheLossOfTheLeader
   APART TruthLab.*:Routes.*:HaproxyLab.*:MemoryLab.*:EtcdLab.*
   SLOW TruthLab.HeartbeatsOfAnotherExporterAreNoLoss)
-lab_tests(redis-sentinel 1200
+lab_tests(redis-sentinel 1200 redis-sentinel
   BASIC RedisFaultsLab.AMasterThatIsKilled*
   APART RedisProspectsLab.*:RedisWritesLab.*:RedisFaultsLab.*:RedisDataLab.*
   SLOW RedisLinksLab.AMadNodeCostsItsOwnSeriesAndNoMemory RedisProspectsLab.InThePauseAfterAFailedAttempt)

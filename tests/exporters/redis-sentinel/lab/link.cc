@@ -1,7 +1,8 @@
 #include "tests/exporters/redis-sentinel/lab/link.h"
 
 #include <cmath>
-#include <sstream>
+
+#include "common/net/stream.h"
 
 using namespace std::chrono_literals;
 
@@ -21,21 +22,30 @@ Link::Link(const std::string& server, int delay_ms)
       proxy_("tcp-proxy", {"0", std::to_string(RedisLab::The().Port(server)), "--delay-ms",
                            std::to_string(delay_ms), "--control", control_}) {}
 
+// `tcp-proxy tell` is not used, because the start of a process can take a second on a busy machine.
 std::string Link::Tell(const std::string& words) const {
-  std::vector<std::string> command = {LabTool("tcp-proxy"), "tell", control_};
-  std::istringstream stream(words);
-  for (std::string word; stream >> word;) command.push_back(word);
-  auto done = RunCommand(command, Deadline::In(10s));
-  EXPECT_EQ(done.code, 0) << words << ": " << done.output;
-  return done.output.substr(0, done.output.find('\n'));
+  const Deadline deadline = Deadline::In(10s);
+  Stream control({.host = control_});
+  absl::Status status = control.Connect(deadline);
+  if (status.ok()) status = control.Send(words + "\n", deadline);
+  std::string answer;
+  while (status.ok() && !answer.ends_with('\n')) {
+    char buffer[64];
+    const auto size = control.Receive(buffer, sizeof buffer, deadline);
+    status = size.status();
+    answer.append(buffer, size.value_or(0));
+  }
+  EXPECT_TRUE(status.ok()) << words << ": " << status;
+  EXPECT_NE(answer, "unknown word\n") << words;
+  return answer.substr(0, answer.find('\n'));
 }
 
 int Link::CountFor(const std::string& what, double seconds) const {
-  // Each count is taken at the end of a process, whose start can take a second on a busy machine.
   const int before = Count(what);
   const Instant begin = Clock::now();
   Deadline::In(FromSeconds(seconds)).Sleep();
   const int added = Count(what) - before;
+  // A busy machine wakes us late.
   return static_cast<int>(std::lround(added * seconds / Seconds(Clock::now() - begin)));
 }
 
