@@ -71,7 +71,7 @@ checks(site-probe_failover lab COMMAND ${tests}/drill/run --only sites-once --ex
 checks(alerts_behaviour basic COMMAND ${idle} ${tests}/alerts/test_rules PROPERTIES COST 2000)
 checks(dashboards_queries basic COMMAND ${idle} ${tests}/dashboards/run --queries PROPERTIES COST 2000)
 
-# Recorded incidents run ten times as fast, so they have the machine for themselves.
+# Recorded incidents run five times as fast, so they have the machine for themselves.
 set(notifications alerts packaging/examples/alertmanager.yml tests/incidents)
 checks(incidents ${notifications} COMMAND ${tests}/incidents/run --single)
 checks(incidents_sequences ${notifications} COMMAND ${tests}/incidents/run --sequences)
