@@ -45,7 +45,8 @@ absl::StatusOr<long long> WriteCanaryEye::Write(const Deadline& deadline) {
 
 Next WriteCanaryEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  if (!Turn()) return {.status = {}, .at = begin + options_.interval, .tried = false};
+  const Duration retry = std::min(options_.interval, options_.kAfterFailure);
+  if (!Turn()) return {.status = {}, .at = begin + retry, .tried = false};
   auto told = Write(deadline);
   const Instant end = Clock::now();
   const auto [server, durability] =
@@ -54,7 +55,7 @@ Next WriteCanaryEye::Look(const Deadline& deadline) {
   const bool found_loss = canary_.Step(told, begin, end, server, /*counts_loss=*/durability != Durability::kUnknown);
   status_ = told.status();
   board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_, found_loss}});
-  const Duration pause = told.ok() ? options_.interval : std::min(options_.interval, options_.kAfterFailure);
+  const Duration pause = told.ok() ? options_.interval : retry;
   return {.status = status_, .at = begin + pause,
           .asks_again = connection_->asks_again()};
 }

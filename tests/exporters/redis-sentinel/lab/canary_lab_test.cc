@@ -1,7 +1,7 @@
 // The canary that writes, with and without the rights that it asks for.
 #include <gtest/gtest.h>
 
-#include "tests/exporters/redis-sentinel/lab/lab.h"
+#include "tests/exporters/redis-sentinel/lab/link.h"
 
 using namespace std::chrono_literals;
 
@@ -83,6 +83,16 @@ TEST_F(RedisCanaryLab, WithoutItsRightsItIsDeniedAndTheRestGoesOn) {
 }
 
 // What is configured by default writes nothing and asks for nothing.
+// A master that the configuration names has its canary before any Sentinel has said where it is.
+TEST_F(RedisCanaryLab, WritesAsSoonAsTheMasterIsKnownHoweverLongItsIntervalIs) {
+  Link link("s1");
+  link.Tell("refuse");
+  RedisExporter exporter("s1", {"masters: [mymaster]", "canary: {enabled: true, interval: 1h}", link.AsAddressMap()});
+  exporter.Await(10, "the canary waits", [](const Page& p) { return Count(p, "writes_total") == 0; });
+  link.Tell("pass");
+  exporter.Await(10, "it writes", [](const Page& p) { return Count(p, "writes_total") == 1; });
+}
+
 TEST_F(RedisCanaryLab, IsOffByDefault) {
   RedisExporter exporter;
   Page page = exporter.AwaitHealthy();
