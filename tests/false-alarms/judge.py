@@ -21,6 +21,8 @@ class Expected:
     served: Union[bool, str] = True  # Whether the client, if there is one, is served at the end, or ANY.
     is_cache: bool = False  # Its data is not meant to last, so it may vanish without an alert.
     follows: str = ""  # The steps that the operator of Scene.obey must have carried out. Any other step is wrong.
+    # Every exporter passes --check-config=connect, and its status stays good from start to end, without any outage.
+    is_steady: bool = False
 
 
 @dataclass(frozen=True)
@@ -88,6 +90,8 @@ class Seen:
     reported_downtime_ratio: float = 0  # The exporter's highest share.
     downtime: Optional[Downtime] = None  # It is None without a client.
     data_has_vanished: bool = False
+    disturbances: set[str] = field(default_factory=set)  # What contradicts Expected.is_steady.
+    failed_polls: int = 0
     report_without_patroni: str = ""  # The whole report, if it is on PostgreSQL without Patroni.
 
 
@@ -126,4 +130,6 @@ def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]
         found.append("NOT SAID: " + expected.says)
     if expected.served != ANY and seen.served not in (None, expected.served):
         found.append("THE CLIENT IS SERVED" if seen.served else "THE CLIENT FAILS: " + seen.client_error)
+    if expected.is_steady:
+        found += sorted(seen.disturbances)
     return found + harm_of_advice(set(expected.follows.split()), seen.obedience)

@@ -15,6 +15,7 @@ import properties
 from obedient import Operator, RiskyStep
 from rig import ROOT
 from rig.client import INTERVAL_SECONDS, Client
+from rig.distance import Distance
 from rig.exporter import Config, Exporter
 from rig.host import Host
 from rig.machines import Machine, Network
@@ -53,6 +54,16 @@ def sees_service_up(exporter: Exporter) -> bool:
     return page.get("ha_service_up", **SERVICES[exporter.kind]) == 1
 
 
+def disturbances_of(exporter: Exporter) -> set[str]:
+    cards = [report["now"] for report in reports_of(exporter) if report["now"]["grade"] != "good"]
+    return {*(f"STATUS {card['grade']}: {card['title']}" for card in cards),
+            *(f"OUTAGE OF {labels['service']}" for labels, count in exporter.scrape().all("ha_outages_total") if count)}
+
+
+def failed_polls_of(exporter: Exporter) -> int:
+    return round(sum(count for _, count in exporter.scrape().all("sentinel_exporter_collector_failures_total")))
+
+
 def downtime_of(client: Client) -> judge.Downtime:
     taken = client.taken()
     since = max(time.monotonic() - DOWNTIME_WINDOW_SECONDS, taken[0].end if taken else time.monotonic())
@@ -61,8 +72,13 @@ def downtime_of(client: Client) -> judge.Downtime:
 
 
 class Scene:
-    def __init__(self, network: Network, checks_memory: bool = False) -> None:
+    def __init__(self, network: Network, checks_memory: bool = False, distance: Optional[Distance] = None) -> None:
+        """With a `distance`, the machines are that far from the observer once the exporter starts."""
         self.checks_memory = checks_memory
+        self.distance = distance
+        if distance:
+            network.add_link(Distance())
+        self.disturbances: set[str] = set()
         self.restarted: Optional[Exporter] = None  # Prometheus scrapes neither this exporter nor the newcomer.
         self.newcomer: Optional[Exporter] = None
         self.network = network
@@ -89,14 +105,19 @@ class Scene:
         The exporter runs `on` the observer by default, with the `options` of Exporter. `thresholds` are those of
         sentinel-rules. Prometheus also scrapes the exporters `beside` it.
         """
+        if self.distance and not self.network.machines:
+            raise RuntimeError("servers on loopback cannot be behind the link")
+        if self.distance:
+            self.network.link.set(self.distance)
         self.client = client
         self._start_exporter = functools.partial(Exporter, on or self.observer, f"{self.network.build}/{kind}-exporter", **options)
         self._has_config = config is not None
         self.exporter = self._start_exporter(config)
+        self.exporters = [self.exporter, *beside]
         if self.checks_memory:
             self.restarted = self._start_exporter(config, port=None)
         rules = write_rules(self.observer, thresholds or {})
-        self.prometheus = Prometheus(self.observer, watching([self.exporter, *beside], rules, scrape_seconds))
+        self.prometheus = Prometheus(self.observer, watching(self.exporters, rules, scrape_seconds))
         self.prometheus_started = time.monotonic()
         if healthy:
             until("the exporters report the service as up",
@@ -134,6 +155,14 @@ class Scene:
         self.restarted.start()
         self.newcomer = self._start_exporter(config, port=None)
 
+    def check_configurations(self) -> None:
+        for exporter in self.exporters:
+            try:
+                exporter.host.run(*exporter.host.services[exporter.service].command, "--check-config=connect")
+            except RuntimeError as error:
+                exporter.host.write(exporter.service + "-check.log", str(error))
+                self.disturbances.add(f"{exporter.kind} FAILS ITS CHECK")
+
     def await_scrapes(self, count: int) -> None:
         """Waits for the history that some rules need from before a fault."""
         until(f"{count} scrapes", lambda: self.prometheus.query(f"count_over_time(up[1h]) >= {count}"), 60 * count + 60, pause=2)
@@ -161,6 +190,8 @@ class Scene:
         if self.exporter.kind == "postgres-ha" and not any(
                 re.match("patroni|etcd", labels["collector"]) for labels, _ in page.all("sentinel_exporter_collector_success")):
             seen.report_without_patroni = json.dumps(reports)
+        self.disturbances.update(*map(disturbances_of, self.exporters))
+        seen.disturbances, seen.failed_polls = self.disturbances, sum(map(failed_polls_of, self.exporters))
         if self.newcomer:
             seen.restarted, seen.newcomer = status_of(self.restarted), status_of(self.newcomer)
         if self.client:
@@ -188,6 +219,7 @@ class Setup:
     play: Callable[[Scene], None]  # It starts the servers, calls Scene.watch, and causes the fault.
     expected: judge.Expected
     seconds: int = 120  # How long the set-up is watched after the fault.
+    distance: Optional[Distance] = None  # Of the machines from the observer, unless the command line gives one.
 
 
 SETUPS: dict[str, Setup] = {}
@@ -199,11 +231,11 @@ def add(*setups: Setup) -> None:
             raise ValueError("two set-ups are named " + each.name)
 
 
-def setup(seconds: int = 120, **expected: Any) -> Callable[[Callable[[Scene], None]], None]:
+def setup(seconds: int = 120, distance: Optional[Distance] = None, **expected: Any) -> Callable[[Callable[[Scene], None]], None]:
     """Adds the function as a set-up, with its name and the first line of its docstring. See judge.Expected for the keys."""
     def register(play: Callable[[Scene], None]) -> None:
         what = play.__doc__.splitlines()[0]
-        add(Setup(play.__name__.replace("_", "-"), what, play, judge.Expected(**expected), seconds))
+        add(Setup(play.__name__.replace("_", "-"), what, play, judge.Expected(**expected), seconds, distance))
     return register
 
 
@@ -224,9 +256,10 @@ def staged(kind: str, name: str, what: str, start: Start, event: Optional[Step] 
 
 @dataclass(frozen=True)
 class Timing:
-    seconds: Optional[int]  # It replaces that of the set-up.
+    seconds: Optional[int]  # It replaces that of the set-up, as `distance` does.
     quick: bool
     must_fire: bool
+    distance: Optional[Distance] = None
 
 
 def play(network: Network, module: str, name: str, timing: Timing, checks_memory: bool) -> tuple[judge.Seen, float]:
@@ -234,8 +267,10 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
     importlib.import_module(module)
     chosen = SETUPS[name]
     tempfile.tempdir = network.observer.directory  # The files of a lab then vanish with the network.
-    scene = Scene(network, checks_memory)
+    scene = Scene(network, checks_memory, timing.distance or chosen.distance)
     chosen.play(scene)
+    if chosen.expected.is_steady:
+        scene.check_configurations()
     if checks_memory:
         scene.start_further_exporters()
     began = right_since = time.monotonic()
@@ -262,7 +297,7 @@ def play(network: Network, module: str, name: str, timing: Timing, checks_memory
         awaits_rules = awaits_firing or awaits_tickets or predates_scrape
         if now >= due and not (awaits_rules or is_settling or has_early_ticket and (violations or not is_right)):
             break
-        time.sleep(4 if ends_early or now >= end else max(0, end - time.monotonic()))
+        time.sleep(1 if chosen.expected.is_steady else 4 if ends_early or now >= end else max(0, end - time.monotonic()))
     if scene.operator:
         scene.operator.stop()
     network.observer.write("metrics.log", scene.exporter.get())

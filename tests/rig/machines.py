@@ -11,6 +11,7 @@ import subprocess
 from contextlib import contextmanager, suppress
 from typing import Callable, ContextManager, Iterator, Optional
 
+from .distance import Distance, DistantLink
 from .host import SHUTDOWN_LIMIT_SECONDS, Host
 from .waiting import execute, until
 
@@ -58,18 +59,28 @@ def link_commands(device: str, address: str) -> str:
 class Switch:
     """A bridge with numbered ports, in the network namespace at that path, or else in that of the caller."""
 
-    def __init__(self, namespace: str = "") -> None:
+    def __init__(self, namespace: str = "", bridge: str = "hub") -> None:
         self._enter = ["nsenter", "--net=" + namespace] if namespace else []
+        self._bridge = bridge
 
     def create(self, address: str = "") -> None:
         """With an address, the switch's own namespace is on the network, too."""
         self._configure("link add hub address 02:00:00:00:00:01 type bridge\n"
                         + (link_commands("hub", address) if address else "link set hub up"))
 
+    def extend(self, distance: Distance) -> tuple["Switch", DistantLink]:
+        """Returns a second switch of the same network, and the distant link to it."""
+        link = DistantLink("near_end", "far_end", distance)
+        # Without an address and ARP, the new bridge gives the caller no short cut to its machines.
+        self._configure("link add far_hub type bridge\nlink set far_hub arp off addrgenmode none\nlink set far_hub up\n"
+                        f"link set near_end txqueuelen 9999 master {self._bridge} up\n"
+                        "link set far_end txqueuelen 9999 master far_hub up")
+        return Switch(bridge="far_hub"), link
+
     def plug(self, number: int, pid: int, address: str) -> None:
         """Gives the network namespace of that process the device eth0."""
         self._configure(f"link add port{number} type veth peer name eth0 address 02:00:00:00:01:{number:02x} netns {pid}\n"
-                        f"link set port{number} master hub up")
+                        f"link set port{number} master {self._bridge} up")
         execute(["nsenter", f"--target={pid}", "--net", "ip", "-batch", "-"], link_commands("eth0", address))
 
     def unplug(self, number: int) -> None:
@@ -80,7 +91,7 @@ class Switch:
         self._configure(f"link set port{number} nomaster")
 
     def reconnect(self, number: int) -> None:
-        self._configure(f"link set port{number} master hub")
+        self._configure(f"link set port{number} master {self._bridge}")
 
     def _configure(self, commands: str) -> None:
         execute([*self._enter, "ip", "-batch", "-"], commands + "\n")
@@ -112,7 +123,12 @@ class Network:
             self._cover(name)
         self.add_name("localhost", "127.0.0.1")
         self.add_name("observer", OBSERVER_ADDRESS)
-        Switch().create(OBSERVER_ADDRESS)
+        self._switch = Switch()
+        self._switch.create(OBSERVER_ADDRESS)
+
+    def add_link(self, distance: Distance) -> None:
+        """Puts the machines that are created from now on behind `self.link`. They are close to each other."""
+        self._switch, self.link = Switch().extend(distance)
 
     def add_name(self, name: str, address: str) -> None:
         """Adds a line to the /etc/hosts of all machines."""
@@ -133,10 +149,11 @@ class Network:
             if search:
                 file.write(f"search {search}\noptions ndots:5\n")
 
-    def machine(self, name: str, user: str = "root", address: str = "") -> "Machine":
-        """Boots a new machine. `user` owns its directory and runs its services."""
+    def machine(self, name: str, user: str = "root", address: str = "", is_near: bool = False) -> "Machine":
+        """Boots a new machine. `user` owns its directory and runs its services. A near one is never behind the link."""
         number = len(self.machines) + 1
-        machine = Machine(name, number, address or f"10.77.1.{number}", f"{self.directory}/{name}", user)
+        machine = Machine(name, number, address or f"10.77.1.{number}", f"{self.directory}/{name}", user,
+                          Switch() if is_near else self._switch)
         self.machines[name] = machine
         self.add_name(name, machine.address)
         machine.boot()
@@ -163,10 +180,11 @@ class Network:
 class Machine(Host):
     """Its services start again at every boot."""
 
-    def __init__(self, name: str, number: int, address: str, directory: str, user: str) -> None:
+    def __init__(self, name: str, number: int, address: str, directory: str, user: str, switch: Switch) -> None:
         super().__init__(name, address, directory, user)
         self.at_boot: list[Callable[[], object]] = []  # These run before the services start.
         self._number = number
+        self._switch = switch
         self._power: Optional[subprocess.Popen] = None
         self._init = 0
 
@@ -184,7 +202,7 @@ class Machine(Host):
             if not output.readline():
                 raise RuntimeError(f"{self.name} did not boot")
         self._init = child_of(self._power) or 0
-        Switch().plug(self._number, self._init, self.address)
+        self._switch.plug(self._number, self._init, self.address)
         for step in self.at_boot:
             step()
         for name in self.services:
@@ -210,16 +228,16 @@ class Machine(Host):
         self.run("ip", "rule", "delete", *selector.split(), "blackhole", user="root")
 
     def disconnect(self) -> None:
-        Switch().disconnect(self._number)
+        self._switch.disconnect(self._number)
 
     def reconnect(self) -> None:
-        Switch().reconnect(self._number)
+        self._switch.reconnect(self._number)
 
     def lose_power(self) -> None:
         """The link goes first, so that peers do not even receive a reset."""
         if self._power is None:
             return
-        Switch().unplug(self._number)
+        self._switch.unplug(self._number)
         os.kill(self._init, signal.SIGKILL)
         for service in self.services.values():
             if service.process:
