@@ -109,3 +109,9 @@ std::optional<HttpProxy> ReadProxy(Fields& parent) {
   proxy.address = *address;
   return proxy;
 }
+
+QueryTimeout ReadQueryTimeout(Fields& fields, QueryTimeout otherwise) {
+  using namespace std::chrono_literals;
+  return {.limit = fields.Time("query_timeout", otherwise.limit, 50ms, 10s),
+          .is_configured = otherwise.is_configured || fields.Has("query_timeout")};
+}

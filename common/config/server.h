@@ -6,6 +6,7 @@
 #include "common/config/config.h"
 #include "common/endpoint/host_port.h"
 #include "common/endpoint/http_proxy.h"
+#include "common/endpoint/query_timeout.h"
 #include "common/endpoint/tls_options.h"
 
 // Reads the keys that describe a server. They are the same in every exporter.
@@ -30,6 +31,9 @@ std::string ReadHost(Fields& fields, std::string_view key, const std::string& te
 
 // The same for a server's HOST:PORT.
 std::optional<HostPort> ReadHostPort(Fields& fields, std::string_view key, const std::string& text);
+
+// Reads `query_timeout`, and returns `otherwise` if it is not given.
+QueryTimeout ReadQueryTimeout(Fields& fields, QueryTimeout otherwise = {});
 
 // Reads the map `proxy`, if it is given: url, user, and password or password_file.
 std::optional<HttpProxy> ReadProxy(Fields& parent);

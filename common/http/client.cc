@@ -2,8 +2,27 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/endpoint/host_port.h"
 #include "common/http/curl.h"
 #include "common/net/net.h"
+#include "common/net/patience.h"
+
+namespace {
+
+// Gives the connection, the TLS handshake and the request a deadline each.
+std::optional<CURLcode> DriveByPhase(HttpHandle& handle, const Patience& patience, const Deadline& deadline) {
+  const HttpTrace& trace = handle.transfer->trace;
+  while (trace.ended < HttpPhase::kWait) {
+    const HttpPhase phase = trace.ended;
+    const auto ended = handle.Drive(patience.ForConnectionStep(deadline), [&] { return trace.ended != phase; });
+    if (ended || trace.ended == phase) return ended;
+    if (phase == HttpPhase::kConnect && !handle.transfer->on_kept_connection)
+      for (const HttpSocket& socket : handle.sockets) patience.NoteConnection(socket.fd);
+  }
+  return handle.Drive(patience.ForQuery(deadline));
+}
+
+}  // namespace
 
 HttpClient::HttpClient(HttpOptions options) : options_(std::move(options)) {}
 HttpClient::~HttpClient() = default;
@@ -32,13 +51,16 @@ absl::StatusOr<HttpReply> HttpClient::Post(const std::string& url, const std::st
 }
 
 absl::StatusOr<HttpReply> HttpClient::Ask(const HttpCall& call, const Deadline& deadline) {
-  auto reply = Send(call, deadline);
+  const Patience patience(options_.timeout ? HostPortOf(call.url) : "", options_.timeout);
+  auto reply = Send(call, patience, deadline);
   // libcurl replaces a closed connection itself, but not for every way of closing, and version 7.88 only five
   // times in the life of a handle.
   if (handle_ != nullptr && handle_->is_stale) {
     handle_ = nullptr;
-    reply = Send(call, deadline);
+    reply = Send(call, patience, deadline);
   }
+  if (reply.ok()) patience.NoteResponse(trace_.phases[static_cast<std::size_t>(HttpPhase::kWait)]);
+  else reply = patience.NoteResult(reply.status(), deadline);
   // libcurl tries all addresses of a direct connection, but a tunnel leads only to the first one.
   const bool has_next_address = options_.proxy && call.addresses.size() > 1;
   if (!has_next_address || trace_.fault != HttpFault::kUnreachable) return reply;
@@ -47,7 +69,7 @@ absl::StatusOr<HttpReply> HttpClient::Ask(const HttpCall& call, const Deadline& 
   return Ask(next, deadline);
 }
 
-absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Deadline& deadline) {
+absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Patience& patience, const Deadline& deadline) {
   connected_ = false;
   trace_ = HttpTrace{.fault = HttpFault::kLocalError};
   const Instant begin = Clock::now();
@@ -58,7 +80,7 @@ absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Deadline&
   if (!url.ok()) return url.status();
   url->addresses = call.addresses;
   url->proxy_addresses = call.proxy_addresses;
-  auto handle = HttpHandle::For(*url, options_, handle_, deadline);
+  auto handle = HttpHandle::For(*url, options_, handle_, patience.ForConnectionStep(deadline));
   trace_.phases[0] = Clock::now() - begin;
   if (!handle.ok()) {
     if (!absl::IsResourceExhausted(handle.status()))
@@ -68,11 +90,12 @@ absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Deadline&
   handle_ = *std::move(handle);
   handle_->is_stale = false;
   connected_ = handle_->transfer != nullptr;
-  if (auto s = Unanswered(deadline); !s.ok()) return s;
+  if (auto s = Unanswered(patience.ForQuery(deadline)); !s.ok()) return s;
 
-  if (auto begun = handle_->Begin(call, *url, options_, deadline); !begun.ok()) return begun;
+  if (auto begun = handle_->Begin(call, *url, options_, patience.ForConnectionStep(deadline)); !begun.ok())
+    return begun;
   const Duration resolving = trace_.phases[0];
-  auto reply = Finish(deadline);
+  auto reply = Finish(patience, deadline);
   trace_.phases[0] += resolving;
   if (trace_.fault == HttpFault::kProxy) InvalidateAddress(options_.proxy->address.host);
   if (!reply.ok() && !connected_ && call.addresses.empty() && !options_.proxy) InvalidateAddress(url->host);
@@ -81,14 +104,14 @@ absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Deadline&
 
 bool HttpClient::waits() const { return handle_ != nullptr && handle_->transfer != nullptr; }
 
-absl::StatusOr<HttpReply> HttpClient::GoOn(const Deadline& deadline) { return Finish(deadline); }
+absl::StatusOr<HttpReply> HttpClient::GoOn(const Deadline& deadline) { return Finish(Patience("", std::nullopt), deadline); }
 
 std::optional<std::string> HttpClient::header(const std::string& name) const {
   return trace_.code > 0 ? handle_->Header(name) : std::nullopt;
 }
 
-absl::StatusOr<HttpReply> HttpClient::Finish(const Deadline& deadline) {
-  auto ended = handle_->Drive(deadline);
+absl::StatusOr<HttpReply> HttpClient::Finish(const Patience& patience, const Deadline& deadline) {
+  auto ended = options_.timeout ? DriveByPhase(*handle_, patience, deadline) : handle_->Drive(deadline);
   handle_->transfer->connected = handle_->Connected();
   connected_ = handle_->transfer->connected && !handle_->AwaitsTunnel();
   absl::StatusOr<HttpReply> reply = HttpReply{handle_->reply_code(), "", handle_->transfer->truncated};

@@ -9,11 +9,13 @@
 #include "common/deadline.h"
 #include "common/http/trace.h"
 #include "common/endpoint/http_proxy.h"
+#include "common/endpoint/query_timeout.h"
 #include "common/endpoint/tls_options.h"
 #include "common/secret.h"
 
 struct HttpHandle;  // curl, behind its seam
 struct HttpMemory;
+class Patience;
 
 // What servers give to one client and the next one brings back: TLS sessions, and cookies. For clients that come one
 // after the other. Null if there is no memory for it.
@@ -71,6 +73,7 @@ struct HttpOptions {
   // The proxy resolves the URL's host, unless the call has addresses.
   std::optional<HttpProxy> proxy = std::nullopt;
   bool notes_certificate = true;  // See net/server_certificates.h. Off for a caller that judges the certificate itself.
+  std::optional<QueryTimeout> timeout = std::nullopt;  // Limits each request within its deadline. See net/patience.h.
   bool operator==(const HttpOptions&) const = default;
 };
 
@@ -114,8 +117,8 @@ class HttpClient {
 
  private:
   absl::Status Unanswered(const Deadline& deadline);
-  absl::StatusOr<HttpReply> Finish(const Deadline& deadline);
-  absl::StatusOr<HttpReply> Send(const HttpCall& call, const Deadline& deadline);
+  absl::StatusOr<HttpReply> Finish(const Patience& patience, const Deadline& deadline);
+  absl::StatusOr<HttpReply> Send(const HttpCall& call, const Patience& patience, const Deadline& deadline);
   const HttpOptions options_;
   std::unique_ptr<HttpHandle> handle_;
   bool connected_ = false;

@@ -50,29 +50,46 @@ void Stream::Close() {
 }
 
 absl::Status Stream::Connect(const Deadline& deadline) {
+  if (auto connected = ConnectSocket(deadline); !connected.ok()) return connected;
+  return options_.tls ? StartTls(*options_.tls, deadline) : absl::OkStatus();
+}
+
+absl::Status Stream::ConnectSocket(const Deadline& deadline) {
   Close();
   auto socket = IsPath(options_.host) ? Dial(options_.host, deadline)
                                       : Dial(options_.host, options_.port, deadline);
-  if (!socket.ok()) return socket.status();
-  socket_ = *std::move(socket);
-  return options_.tls ? StartTls(*options_.tls, deadline) : absl::OkStatus();
+  if (socket.ok()) socket_ = *std::move(socket);
+  return socket.status();
+}
+
+absl::Status Stream::ContinueHandshake(const Deadline& deadline) {
+  if (!options_.tls) return absl::OkStatus();
+  auto shaken = Shake(*options_.tls, deadline);
+  NoteCertificate();
+  return shaken;
 }
 
 absl::Status Stream::StartTls(const TlsOptions& tls, const Deadline& deadline, TlsHandshake* seen) {
   auto shaken = Shake(tls, deadline);
-  const auto certificate = tls_ ? tls_->certificate() : std::nullopt;
   if (seen != nullptr)
-    *seen = {certificate, shaken.ok() ? std::optional(tls_->negotiated()) : std::nullopt};
-  else if (certificate)
-    NoteServerCertificate(ToText({options_.host, options_.port}), *certificate);
+    *seen = {tls_ ? tls_->certificate() : std::nullopt, shaken.ok() ? std::optional(tls_->negotiated()) : std::nullopt};
+  else
+    NoteCertificate();
   if (!shaken.ok()) Close();
   return shaken;
 }
 
+void Stream::NoteCertificate() const {
+  if (const auto certificate = tls_ ? tls_->certificate() : std::nullopt)
+    NoteServerCertificate(ToText({options_.host, options_.port}), *certificate);
+}
+
 absl::Status Stream::Shake(const TlsOptions& options, const Deadline& deadline) {
-  auto tls = TlsClient::Create(options, options_.host, name_, fd());
-  if (!tls.ok()) return tls.status();
-  tls_ = *std::move(tls);
+  if (!tls_) {
+    auto tls = TlsClient::Create(options, options_.host, name_, fd());
+    if (!tls.ok()) return tls.status();
+    tls_ = *std::move(tls);
+  }
   while (true) {
     auto step = tls_->Handshake();
     if (!step.ok()) return step.status();

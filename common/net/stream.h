@@ -38,6 +38,10 @@ class Stream {
   // Looks the name up, connects and, for TLS, shakes hands; closes an older connection. With TLS
   // 1.3 a peer that refuses our certificate says so only afterwards: Receive() tells.
   absl::Status Connect(const Deadline& deadline);
+  // The two steps of Connect(), for a caller that gives each a deadline. A handshake that has timed out can be
+  // continued by the next call.
+  absl::Status ConnectSocket(const Deadline& deadline);
+  absl::Status ContinueHandshake(const Deadline& deadline);
   // Continues a plain connection with TLS, for protocols that agree on that first. A caller that passes
   // `seen` judges the certificate itself, so it is not noted in net/server_certificates.h.
   absl::Status StartTls(const TlsOptions& tls, const Deadline& deadline, TlsHandshake* seen = nullptr);
@@ -56,6 +60,7 @@ class Stream {
 
  private:
   absl::Status Shake(const TlsOptions& options, const Deadline& deadline);
+  void NoteCertificate() const;
   const StreamOptions options_;
   const std::string name_;
   Socket socket_;

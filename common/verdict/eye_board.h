@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,9 +22,11 @@ class EyeBoard {
 
 // Announces a poll, and returns its start and its deadline. When many servers fail at once, that may wait for the
 // board's lock for longer than a poll may take. The wait is not taken from the time that the server has to respond.
+// Other evidence waits for `usual_timeout` at most, so that a distant server does not delay what is seen on the LAN.
 template <class Evidence>
-std::pair<Instant, Deadline> BeginPoll(EyeBoard<Evidence>& board, const std::string& eye, const Deadline& due) {
-  const Duration allowed = due.at() - board.Begin(eye, due);
+std::pair<Instant, Deadline> BeginPoll(EyeBoard<Evidence>& board, const std::string& eye, const Deadline& due,
+                                       std::optional<Duration> usual_timeout = {}) {
+  const Duration allowed = due.at() - board.Begin(eye, usual_timeout ? due.AtMost(*usual_timeout) : due);
   const Instant begin = Clock::now();
   return {begin, Deadline(begin + allowed)};
 }

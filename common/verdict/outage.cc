@@ -118,7 +118,7 @@ OutageWatch::Event OutageWatch::Ok(const Attempt& a) {
     }
     ++successes_;
     open_->mixed = open_->mixed || a.unsure;
-    if (open_->mixed && successes_ == std::min(sure_, rise_)) open_->sure_ok = a.end;
+    if (open_->mixed && !open_->sure_ok && successes_ >= std::min(sure_, rise_)) open_->sure_ok = a.end;
     if (successes_ >= rise_ && !a.intermittent) {
       event.closed = std::move(open_);
       open_.reset();

@@ -617,7 +617,8 @@ const Cause kPollRefused{"refused",
                          "",
                          FaultLevel::kDefect,
                          "PostgresStandbyMissing"};
-const Cause kPollSilent{"silent", "does not respond in time", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
+const Cause kPollSilent{
+    "silent", "does not respond in time (see query_timeout)", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
 const Cause kPollUnreachable{
     "unreachable", "cannot be reached from the exporter", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
 const Cause kPollStarting{"starting",

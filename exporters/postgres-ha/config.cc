@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr Duration kLocalDeadline = 500ms, kRemoteDeadline = 2s;
+constexpr Duration kRemoteDeadline = 2s;
 
 // The keys of a connection, in `defaults` and in each entry of `clusters`.
 void ReadConnection(Fields& fields, ConnectionOptions& c) {
@@ -73,14 +73,15 @@ DataSetOptions& DataSetOf(std::vector<DataSetOptions>& all, const std::string& n
 
 // How often to look, and how long to wait.
 struct Pacing {
-  Duration deadline, interval, route_interval, canary_interval, heartbeat_interval;
+  QueryTimeout timeout;
+  Duration interval, route_interval, canary_interval, heartbeat_interval;
   std::optional<Duration> lone_interval;
 };
 
 Pacing ReadPacing(Fields& top, Fields& defaults) {
   Fields watch = top.Map("watch"), heartbeat = top.Map("heartbeat");
   Pacing p;
-  p.deadline = defaults.Time("query_timeout", kLocalDeadline, 50ms, 10s);
+  p.timeout = ReadQueryTimeout(defaults);
   p.interval = watch.Time("interval", 250ms, 50ms, 1h);
   if (!watch.Has("interval")) p.lone_interval = 1s;
   p.route_interval = watch.Time("route_interval", 5s, 250ms, 1h);
@@ -95,7 +96,8 @@ Pacing ReadPacing(Fields& top, Fields& defaults) {
 
 void SetIntervals(const Pacing& pacing, SiteOptions& site) {
   site.look_interval = pacing.interval;
-  site.look_deadline = pacing.deadline;
+  site.query_timeout = pacing.timeout;
+  site.look_deadline = pacing.timeout.limit;
   site.route_interval = pacing.route_interval;
   site.canary_interval = pacing.canary_interval;
   site.heartbeat_interval = pacing.heartbeat_interval;
@@ -162,7 +164,7 @@ ProbeOptions ReadProbe(Fields fields) {
   return probe;
 }
 
-void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing& pacing,
+void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacing,
                  std::vector<DataSetOptions>& all) {
   DataSetOptions& set = DataSetOf(all, fields.Has("name") ? fields.Required("name") : "postgres");
   SiteOptions site;
@@ -202,9 +204,8 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, const Pacing
     if (set.application) fields.Error("application", "is given for another site already, and applies to all sites");
     set.application = ReadApplication(fields.Map("application"), site.connection);
   }
+  pacing.timeout = ReadQueryTimeout(fields, set.sites.empty() ? pacing.timeout : pacing.timeout.AtLeast(kRemoteDeadline));
   SetIntervals(pacing, site);
-  Duration usual = set.sites.empty() ? pacing.deadline : std::max(pacing.deadline, kRemoteDeadline);
-  site.look_deadline = fields.Time("query_timeout", usual, 50ms, 10s);
   set.sites.push_back(std::move(site));
 }
 

@@ -88,7 +88,8 @@ struct SiteOptions {
   std::vector<StaticMember> members;
   ConnectionOptions connection;       // without host and port
   HttpAccess http;
-  Duration look_interval{}, look_deadline{};
+  QueryTimeout query_timeout;
+  Duration look_interval{}, look_deadline{};  // The latter is the UsualPoll() of query_timeout.
   std::vector<RouteOptions> routes;   // at most one of each kind
   bool read_only_accepts_primary = false;
   Duration route_interval{}, canary_interval{};  // of fresh sessions; canary 0: none

@@ -1,8 +1,10 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "common/endpoint/query_timeout.h"
 #include "common/secret.h"
 
 // How to reach a PostgreSQL server, and as whom.
@@ -18,8 +20,14 @@ struct ConnectionOptions {
   // Whether the exporter names, configures or prepares anything. If not, the session is that of an ordinary client.
   bool session_settings = true;
   std::string server_name = {};  // If `host` is one of its addresses: the name for TLS and for .pgpass.
+  std::optional<QueryTimeout> timeout = {};  // See net/patience.h.
   bool operator==(const ConnectionOptions&) const = default;
 };
+
+inline ConnectionOptions WithTimeout(ConnectionOptions options, QueryTimeout timeout) {
+  options.timeout = timeout;
+  return options;
+}
 
 // A statement that returns a row only if the server's session has this process ID, and then gives it the exporter's name
 // and what the login has left out with `shows_server_settings`.

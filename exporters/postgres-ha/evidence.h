@@ -88,6 +88,7 @@ struct SqlLook {
   bool responded_late = false;  // The response to an earlier poll, which had timed out, has come.
   bool yields_to_pool = false;  // The session is renewed after this poll, so a new one may get its place in the pool.
   Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
+  bool is_distant = false;              // See Patience.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
 };

@@ -23,7 +23,7 @@ constexpr Duration kPatroniInterval = std::chrono::seconds(2);
 // Patroni has five threads: a request that it has not answered may be holding one.
 constexpr Duration kWaitOutPatroni = std::chrono::seconds(60);
 // A new session takes some round trips and 15 ms of work on both sides.
-constexpr Duration kLoginDeadline = std::chrono::seconds(1);
+constexpr Duration kLoginTimeout = std::chrono::seconds(1);
 
 using BoardPointer = std::shared_ptr<DataSetBoard>;
 
@@ -43,14 +43,14 @@ constexpr TargetKind kStoreTarget{"store", "store server"};
 constexpr TargetKind kAnchorTarget{"anchor", "network anchor"};
 
 Target& AddAtSite(std::vector<Target>& targets, const DataSet& d, const SiteOptions& site, const TargetKind& kind,
-                  const std::string& name) {
+                  const std::string& name, std::optional<QueryTimeout> timeout = {}) {
   const std::string& cluster = d.options().name;
-  return AddTarget(targets, kind, cluster + "/" + name, site.look_deadline,
+  return AddTarget(targets, kind, cluster + "/" + name, timeout.value_or(site.query_timeout).LongestPoll(),
                    {{"pg_cluster", cluster}, {"target_site", site.name}, {"member", name}});
 }
 
 HttpOptions PatroniHttp(const SiteOptions& site) {
-  HttpOptions http = ToHttpOptions(site.http);
+  HttpOptions http = ToHttpOptions(site.http, site.query_timeout);
   http.wait_out = kWaitOutPatroni;
   return http;
 }
@@ -63,11 +63,11 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     const ConnectionOptions connection = At(site.connection, member.address);
     if (!member.address.host.empty())
       AddAtSite(targets, d, site, kPostgresTarget, label)
-          .Make<PostgresEye>(board, id, connection, site.look_interval, site.look_deadline);
+          .Make<PostgresEye>(board, id, connection, site.look_interval, site.query_timeout);
     if (!member.address.host.empty() && site.canary_interval > Duration::zero()) {
-      Target& canary = AddAtSite(targets, d, site, kCanaryTarget, label);
-      canary.Make<CanaryEye>(board, id, connection, site.canary_interval, site.heartbeat_interval);
-      canary.look_deadline = std::max(canary.look_deadline, kLoginDeadline);
+      const QueryTimeout timeout = site.query_timeout.AtLeast(kLoginTimeout);
+      AddAtSite(targets, d, site, kCanaryTarget, label, timeout)
+          .Make<CanaryEye>(board, id, WithTimeout(connection, timeout), site.canary_interval, site.heartbeat_interval);
     }
     if (!member.patroni.api_url.empty())
       AddAtSite(targets, d, site, kPatroniTarget, label)
@@ -89,11 +89,12 @@ void AddSeeds(const BoardPointer& board, const DataSet& d, const SiteOptions& si
 void AddNames(const BoardPointer& board, const DataSet& d, const SiteOptions& site, std::vector<Target>& targets) {
   const std::string& cluster = d.options().name;
   for (auto& member : site.members)
-    AddNameTarget(targets, "postgres_name", cluster, site.look_deadline, board, {member.host, member.port},
-                  At(site.connection, {member.host, member.port}), IdentifyPostgres);
+    AddNameTarget(targets, "postgres_name", cluster, site.query_timeout.LongestPoll(), board, {member.host, member.port},
+                  At(WithTimeout(site.connection, site.query_timeout.AtLeast(kLoginTimeout)), {member.host, member.port}),
+                  IdentifyPostgres);
   for (auto& url : site.etcd.endpoints)
-    AddNameTarget(targets, "etcd_name", cluster, site.look_deadline, board, EndpointOf(url),
-                  std::pair(url, ToHttpOptions(site.etcd.http)), IdentifyEtcd);
+    AddNameTarget(targets, "etcd_name", cluster, site.query_timeout.LongestPoll(), board, EndpointOf(url),
+                  std::pair(url, ToHttpOptions(site.etcd.http, site.query_timeout)), IdentifyEtcd);
 }
 
 void AddRoutes(const BoardPointer& board, const DataSet& d, const SiteOptions& site,
@@ -101,11 +102,10 @@ void AddRoutes(const BoardPointer& board, const DataSet& d, const SiteOptions& s
   for (auto& route : site.routes)
     for (bool fresh : {false, true}) {
       std::string name = site.name + (route.kind == RouteKind::kReadWrite ? "/rw" : "/ro");
-      Target& target = AddAtSite(targets, d, site, fresh ? kFreshRouteTarget : kKeptRouteTarget, name);
-      target.Make<RouteEye>(board, site.name, route.kind, fresh, At(site.connection, {route.host, route.port}),
-                            site.read_only_accepts_primary,
-                            fresh ? site.route_interval : Duration::zero());
-      if (fresh) target.look_deadline = std::max(target.look_deadline, kLoginDeadline);
+      const QueryTimeout timeout = fresh ? site.query_timeout.AtLeast(kLoginTimeout) : site.query_timeout;
+      AddAtSite(targets, d, site, fresh ? kFreshRouteTarget : kKeptRouteTarget, name, timeout)
+          .Make<RouteEye>(board, site.name, route.kind, fresh, At(WithTimeout(site.connection, timeout), {route.host, route.port}),
+                          site.read_only_accepts_primary, fresh ? site.route_interval : Duration::zero());
     }
 }
 
@@ -121,9 +121,9 @@ void AddBackends(const BoardPointer& board, const DataSet& d, const SiteOptions&
                                 backend.kind != Backend::Kind::kPooler;
     login = At(std::move(login), {.host = backend.address.host, .port = backend.address.port,
                                   .server_name = takes_own_name ? own.host : own.server_name});
-    Target& target = AddAtSite(targets, d, site, kBackendTarget, name);
-    target.Make<BackendEye>(board, name, login, backend.interval, as_application);
-    target.look_deadline = std::max(target.look_deadline, 3 * kLoginDeadline);
+    const QueryTimeout timeout = site.query_timeout.AtLeast(3 * kLoginTimeout);
+    AddAtSite(targets, d, site, kBackendTarget, name, timeout)
+        .Make<BackendEye>(board, name, WithTimeout(login, timeout), backend.interval, as_application);
   }
 }
 
@@ -131,38 +131,38 @@ void AddProxiesAndStore(const BoardPointer& board, const DataSet& d, const SiteO
                         std::vector<Target>& targets) {
   for (auto& haproxy : site.haproxies)
     AddAtSite(targets, d, site, kHaproxyTarget, haproxy.url)
-        .Make<HaproxyEye>(board, site.name, haproxy);
+        .Make<HaproxyEye>(board, site.name, haproxy, site.query_timeout);
   for (auto& console : site.poolers) {
-    Target& target = AddAtSite(targets, d, site, kPoolerTarget, ToText({console.host, console.port}));
-    target.Make<PoolerEye>(board, console, site.canary_interval);
-    target.look_deadline = std::max(target.look_deadline, 2 * kLoginDeadline);
+    const QueryTimeout timeout = site.query_timeout.AtLeast(2 * kLoginTimeout);
+    AddAtSite(targets, d, site, kPoolerTarget, ToText({console.host, console.port}), timeout)
+        .Make<PoolerEye>(board, WithTimeout(console, timeout), site.canary_interval);
   }
   for (auto& configured : site.etcd.endpoints)
     for (auto& url : d.members().EtcdUrls(configured)) {
-      const HttpOptions http = ToHttpOptions(site.etcd.http);
+      const HttpOptions http = ToHttpOptions(site.etcd.http, site.query_timeout);
       AddAtSite(targets, d, site, kEtcdTarget, site.name + "/" + HostPortOf(url))
           .Make<EtcdEye>(board, site.name, url, url == configured ? http : EtcdHttpFor(http, configured));
     }
   for (auto& server : site.store_servers.value_or(std::vector<HostPort>()))
-    AddAtSite(targets, d, site, kStoreTarget, site.name + "/" + ToText(server)).Make<StoreEye>(board, server);
+    AddAtSite(targets, d, site, kStoreTarget, site.name + "/" + ToText(server))
+        .Make<StoreEye>(board, server, site.query_timeout);
   if (site.etcd.watch)
     AddAtSite(targets, d, site, kEtcdWatchTarget, site.name)
-        .Make<EtcdWatchEye>(board, site.name, site.etcd);
+        .Make<EtcdWatchEye>(board, site.name, site.etcd, site.query_timeout);
 }
 
 void AddAnchors(const BoardPointer& board, const DataSet& d, std::vector<Target>& targets) {
   for (auto& anchor : d.options().anchors)
     if (auto parsed = ParseHostPort(anchor); parsed.ok())
       AddAtSite(targets, d, d.options().sites.front(), kAnchorTarget, anchor)
-          .Make<AnchorEye>(board, *parsed);
+          .Make<AnchorEye>(board, *parsed, d.options().sites.front().query_timeout);
 }
 
 void AddApplication(const BoardPointer& board, const DataSet& d, std::vector<Target>& targets) {
   const auto& application = d.options().application;
   if (!application) return;
-  Target& target = AddAtSite(targets, d, d.options().sites.front(), kApplicationTarget, application->connection.user);
-  target.Make<ApplicationEye>(board, *application);
-  target.look_deadline = application->timeout + kLoginDeadline;
+  AddAtSite(targets, d, d.options().sites.front(), kApplicationTarget, application->connection.user, TimeoutOf(*application))
+      .Make<ApplicationEye>(board, *application);
 }
 
 std::vector<Target> TargetsOf(const BoardPointer& board) {

@@ -20,7 +20,7 @@ const Cause kNotRunning{
     kNoMaster, FaultLevel::kOutage};
 const Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so Redis is not running",
                                   "Start Redis there.", kNoMaster, FaultLevel::kOutage};
-const Cause kMasterUnresponsive{"silent", "it does not respond",
+const Cause kMasterUnresponsive{"silent", "it does not respond (see query_timeout)",
                                 "Its machine may have failed, or only the link to it. Check from its console or "
                                 "from a client's host, and promote nothing before that.",
                                 kNoMaster, FaultLevel::kOutage};

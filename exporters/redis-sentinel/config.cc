@@ -280,7 +280,8 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   if (fields.Has("read_settings")) o.read_settings = fields.Bool("read_settings", false);
   o.persistence = fields.Choice("persistence", "", kPersistences);
   o.canary = ReadCanary(fields.Map("canary"));
-  o.look_deadline = fields.Time("query_timeout", 500ms, 50ms, 10s);
+  o.query_timeout = ReadQueryTimeout(fields);
+  o.look_deadline = o.query_timeout.limit;
   return o;
 }
 
@@ -288,7 +289,7 @@ DeploymentConfig LocalDefault() {
   DeploymentConfig o;
   o.name = "redis";
   o.sentinels = {{"127.0.0.1", kSentinelPort, false}};
-  o.look_deadline = 500ms;
+  o.look_deadline = o.query_timeout.limit;
   return o;
 }
 

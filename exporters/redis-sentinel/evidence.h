@@ -32,6 +32,7 @@ struct NodeLook {
   bool has_several_addresses = false;         // The name that was dialled, see Lookup.
   std::optional<RejectedCalls> rejected = {}; // Read every kSettingsInterval on a master that has denied any command.
   bool is_sentinel = false;                   // Then the poll has failed.
+  bool is_distant = false;                    // See Patience.
 };
 constexpr Duration kSettingsInterval = std::chrono::seconds(5);
 

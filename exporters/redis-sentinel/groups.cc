@@ -26,21 +26,29 @@ constexpr TargetKind kSentinelClientTarget{.label = "sentinel_new_client", .what
 constexpr TargetKind kApplicationTarget{.label = "redis_application", .what = "application", .shares_threads = true};
 constexpr TargetKind kRouteTarget{.label = "redis_route", .what = "clients' address", .shares_threads = true};
 
+QueryTimeout NewClientTimeout(const DeploymentConfig& o) {
+  return o.query_timeout.AtLeast(kPollTimeoutsPerNewClient * o.query_timeout.limit);
+}
+
 // The samples of the target have `name` as the value of `label`.
 Target& AddLabelled(std::vector<Target>& targets, const DeploymentConfig& o, const TargetKind& kind,
                     std::string_view label, const std::string& name) {
-  return AddTarget(targets, kind, o.name + "/" + name, o.look_deadline, {{std::string(label), name}});
+  return AddTarget(targets, kind, o.name + "/" + name, o.query_timeout.LongestPoll(), {{std::string(label), name}});
 }
 
 Target& AddClient(std::vector<Target>& targets, const DeploymentConfig& o, const TargetKind& kind,
                   const std::string& name) {
-  return AddTarget(targets, kind, o.name + "/" + name, kPollTimeoutsPerNewClient * o.look_deadline);
+  return AddTarget(targets, kind, o.name + "/" + name, NewClientTimeout(o).LongestPoll());
 }
 
 RedisConnectionOptions At(RedisConnectionOptions connection, const HostPort& dialled) {
   connection.stream.host = dialled.host;
   connection.stream.port = dialled.port;
   return connection;
+}
+
+RedisConnectionOptions ForNewClient(const DeploymentConfig& o, const RedisConnectionOptions& connection) {
+  return WithTimeout(connection, NewClientTimeout(o));
 }
 
 // TLS verifies the name behind which a server was found.
@@ -80,10 +88,10 @@ void AddSentinel(const BoardPointer& board, const DeploymentConfig& o, const Dep
   auto connection = ToSentinel(o, d, name);
   if (!connection.ok()) return;
   AddLabelled(targets, o, kSentinelTarget, "sentinel", name)
-      .Make<SentinelEye>(board, name, *connection, o.look_deadline);
+      .Make<SentinelEye>(board, name, *connection, o.query_timeout);
   AddLabelled(targets, o, kEventsTarget, "sentinel", name)
-      .Make<EventsEye>(board, name, *connection);
-  AddClient(targets, o, kSentinelClientTarget, name).Make<NewClientEye>(board, name, *connection);
+      .Make<EventsEye>(board, name, WithTimeout(*connection, o.query_timeout));
+  AddClient(targets, o, kSentinelClientTarget, name).Make<NewClientEye>(board, name, ForNewClient(o, *connection));
 }
 
 RedisConnectionOptions LoginAt(const DeploymentConfig& o, const Deployment& d, const std::string& master,
@@ -99,36 +107,39 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   if (!dialled) return;
   const RedisConnectionOptions connection = At(login, *dialled);
   AddLabelled(targets, o, kNodeTarget, "node", name)
-      .Make<NodeEye>(board, name, connection, o.look_interval, o.look_deadline,
+      .Make<NodeEye>(board, name, connection, o.look_interval, o.query_timeout,
                      o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
                      /*counts_flushes=*/DeclaredDurability(o.persistence) == Durability::kDeclared,
                      /*is_drop_in=*/o.drop_in_server.has_value());
-  AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, connection);
+  AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, ForNewClient(o, connection));
   if (o.application)
-    AddClient(targets, o, kApplicationTarget, name).Make<ApplicationEye>(board, master, name, connection.stream, *o.application);
+    AddClient(targets, o, kApplicationTarget, name)
+        .Make<ApplicationEye>(board, master, name, ForNewClient(o, {.stream = connection.stream}), *o.application);
 }
 
 void AddRoute(const BoardPointer& board, const DeploymentConfig& o, const std::string& master,
               const RedisAddress& address, std::vector<Target>& targets) {
   RedisConnectionOptions connection = At(NodeLogin(o, master), {address.host, address.port});
   if (address.tls && !connection.stream.tls) connection.stream.tls = TlsOptions();
-  AddClient(targets, o, kRouteTarget, master).Make<RouteEye>(board, master, connection, o.application, o.look_interval);
+  AddClient(targets, o, kRouteTarget, master)
+      .Make<RouteEye>(board, master, ForNewClient(o, connection), o.application, o.look_interval);
 }
 
 void AddCanary(const BoardPointer& board, const DeploymentConfig& o, const std::string& master,
                const RedisConnectionOptions& login, std::vector<Target>& targets) {
   AddLabelled(targets, o, kCanaryTarget, "master_name", o.prefix + master)
-      .Make<WriteCanaryEye>(board, master, login, o.canary);
+      .Make<WriteCanaryEye>(board, master, WithTimeout(login, o.query_timeout), o.canary);
 }
 
 void AddNames(const BoardPointer& board, const DeploymentConfig& o, const Deployment& d, std::vector<Target>& targets) {
   for (auto& seed : o.sentinels)
     if (const auto login = ToSentinel(o, d, ToText({seed.host, seed.port})); login.ok())
-      AddNameTarget(targets, "sentinel_name", o.name, o.look_deadline, board, {seed.host, seed.port}, *login,
-                    IdentifyRedis);
+      AddNameTarget(targets, "sentinel_name", o.name, o.query_timeout.LongestPoll(), board, {seed.host, seed.port},
+                    ForNewClient(o, *login), IdentifyRedis);
   for (auto& server : o.servers)
     if (o.address_map.Dialled(server) == server)
-      AddNameTarget(targets, "redis_name", o.name, o.look_deadline, board, server, At(o.node, server), IdentifyRedis);
+      AddNameTarget(targets, "redis_name", o.name, o.query_timeout.LongestPoll(), board, server, ForNewClient(o, At(o.node, server)),
+                    IdentifyRedis);
 }
 
 // The verdict knows whether the server of a drop-in is a node or a Sentinel.
@@ -166,7 +177,7 @@ std::vector<ProbeTarget> ProbesOf(const BoardPointer& board, const DeploymentCon
                        {"master_name", master_name},
                        {"target_site", std::string(SiteOf(o.sites, name))}}});
     probes.back().labels.insert(probes.back().labels.end(), o.labels.begin(), o.labels.end());
-    probes.back().Make<ServerProber>(board, name, connection, o.look_deadline,
+    probes.back().Make<ServerProber>(board, name, connection, o.query_timeout,
                                      type == ServerType::kNode ? o.keys : std::set<WatchedKey>(),
                                      is_drop_in ? std::optional(o.drop_in_timeout) : std::nullopt);
   };

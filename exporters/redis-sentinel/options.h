@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/deadline.h"
+#include "common/endpoint/query_timeout.h"
 #include "exporters/redis-sentinel/address.h"
 #include "exporters/redis-sentinel/sites.h"
 
@@ -48,7 +49,8 @@ struct DeploymentOptions {
   bool redis_nodes = true;              // If false, only the Sentinels are polled.
   AddressMap address_map;
   std::vector<Site> sites;
-  Duration look_interval{}, look_deadline{};          // The normal poll interval of a node, and the timeout of a poll.
+  QueryTimeout query_timeout;
+  Duration look_interval{}, look_deadline{};          // The normal poll interval of a node, and the UsualPoll().
   Duration forget_after{};                            // How long a node is polled after the Sentinels last listed it.
   Duration forget_last_replica_after{};               // The same without Sentinel, while the master has no other one.
   int expected_sentinels = 0, expected_replicas = 0;  // 0 if not configured.

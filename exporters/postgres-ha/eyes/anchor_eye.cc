@@ -4,15 +4,18 @@
 
 using namespace std::chrono_literals;
 
-AnchorEye::AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor)
+AnchorEye::AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor, QueryTimeout timeout)
     : board_(std::move(board)),
       anchor_(std::move(anchor)),
-      eye_("anchor " + ToText(anchor_)) {}
+      eye_("anchor " + ToText(anchor_)),
+      usual_timeout_(timeout.limit),
+      patience_(eye_, timeout) {}
 
 Next AnchorEye::Look(const Deadline& due) {
-  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
-  auto socket = Dial(anchor_.host, anchor_.port, deadline);
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
+  auto socket = Dial(anchor_.host, anchor_.port, patience_.ForConnectionStep(deadline));
   bool refused = IsRefused(socket.status());
+  if (socket.ok() || refused) patience_.NoteResponse(Clock::now() - begin);
   board_->Post({{eye_, begin, Clock::now()}, {}, AnchorLook{socket.ok() || refused}});
-  return {refused ? absl::OkStatus() : socket.status(), begin + 1s};
+  return {refused ? absl::OkStatus() : patience_.NoteResult(socket.status(), deadline), begin + 1s};
 }

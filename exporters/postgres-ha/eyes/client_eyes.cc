@@ -104,7 +104,7 @@ Next ApplicationEye::Look(const Deadline& deadline) {
   }
   if (!connection_ || HostPort{address->host, address->port} != address_) {
     address_ = {address->host, address->port};
-    connection_.emplace(At(options_.connection, *address), kGiveUpApplication);
+    connection_.emplace(At(WithTimeout(options_.connection, TimeoutOf(options_)), *address), kGiveUpApplication);
   }
   ApplicationLook look{.address = address_};
   status_ = Check(deadline, look);

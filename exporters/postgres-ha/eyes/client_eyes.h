@@ -13,6 +13,11 @@
 
 // The sources of client_evidence.h: the application's own login, PgBouncer, and the sessions of a server.
 
+// The server ends the application's statement after application.timeout, and its error needs time to arrive.
+inline QueryTimeout TimeoutOf(const ApplicationOptions& application) {
+  return {.limit = application.timeout + std::chrono::seconds(1), .key = "application.timeout"};
+}
+
 // Connects as the application does every five seconds, and runs its statement in a read-only transaction. It has at
 // most one connection, and none while the cluster or its write port is down.
 class ApplicationEye : public Collector {

@@ -118,7 +118,7 @@ struct Connection::Libpq {
 };
 
 Connection::Connection(ConnectionOptions options, Duration give_up_pending)
-    : options_(std::move(options)), give_up_pending_(give_up_pending) {
+    : options_(std::move(options)), patience_(Where(), options_.timeout), give_up_pending_(give_up_pending) {
   std::string& host = options_.host;  // "[::1]", as in a URL
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
 }
@@ -180,7 +180,9 @@ absl::Status Connection::Lost(const std::string& what) {
   return Fail(absl::UnavailableError(Where() + ": " + words));
 }
 
-absl::Status Connection::Open(const Deadline& deadline) {
+absl::Status Connection::Open(const Deadline& deadline) { return patience_.NoteResult(LogIn(deadline), deadline); }
+
+absl::Status Connection::LogIn(const Deadline& deadline) {
   if (open()) {
     answer_ = Answer::kAnswered;
     return absl::OkStatus();
@@ -199,7 +201,7 @@ absl::Status Connection::Open(const Deadline& deadline) {
       answer_ = refused_as_;
       return refusal_;
     }
-    auto started = Start(*password, deadline);
+    auto started = Start(*password, patience_.ForConnectionStep(deadline));
     if (!started.ok()) return started;
   }
   return Proceed(deadline);
@@ -275,15 +277,18 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
   PGconn* conn = pq_->conn;
   while (pq_->poll != PGRES_POLLING_OK && pq_->poll != PGRES_POLLING_FAILED) {
     short events = pq_->poll == PGRES_POLLING_READING ? POLLIN : POLLOUT;
-    if (Wait(events, deadline) == 0) {
-      // Without even a TCP handshake nothing is pending at the server: start anew next time.
-      bool nobody = PQstatus(conn) == CONNECTION_STARTED;
+    const bool is_connecting = PQstatus(conn) == CONNECTION_STARTED;
+    if (Wait(events, patience_.ForConnectionStep(deadline)) == 0) {
+      // Without even a TCP handshake nothing is pending at the server: start anew next time, unless the caller has
+      // cut the wait short.
+      bool nobody = is_connecting && !(options_.timeout && deadline.Over());
       if (nobody) InvalidateAddress(options_.host), ++address_;
       auto silent = Silent(nobody ? "connect: no response" : "login: no response");
       if (!nobody) return silent;
       answer_ = Answer::kNoHandshake;
       return Fail(silent);
     }
+    if (is_connecting) patience_.NoteConnection(fd());
     pq_->poll = PQconnectPoll(conn);
   }
   if (pq_->poll == PGRES_POLLING_FAILED) {
@@ -291,7 +296,7 @@ absl::Status Connection::Proceed(const Deadline& deadline) {
     if (!takes_options_ || !DeclinesOptions(message)) return Refused(message, deadline);
     takes_options_ = false;
     pq_.reset();
-    return Open(deadline);
+    return LogIn(deadline);
   }
   if (PQsetnonblocking(conn, 1) != 0 || PQenterPipelineMode(conn) != 1)
     return Lost("cannot enter pipeline mode");
@@ -434,10 +439,20 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Run(
 
 absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
     const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+  // Answers to questions that nobody waits for any more take nothing from the time of the new ones.
+  if (auto drained = Drain(patience_.ForQuery(deadline)); !drained.ok()) return patience_.NoteResult(drained, deadline);
+  NoteResponse();
+  const Instant asked = Clock::now();
+  auto results = Query(groups, patience_.ForQuery(deadline));
+  if (!results.ok()) return patience_.NoteResult(results.status(), deadline);
+  patience_.NoteResponse(Clock::now() - asked);
+  return results;
+}
+
+absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Query(
+    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
   std::set<std::string> known = pq_->prepared;
-  auto asked = Drain(deadline);  // answers to questions nobody waits for any more
-  if (asked.ok()) NoteResponse();
-  if (asked.ok()) asked = Ask(groups);
+  auto asked = Ask(groups);
   if (asked.ok()) asked = Flush(deadline);
   if (!asked.ok()) return asked;
 
@@ -465,9 +480,10 @@ absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Connection::Exchange(
 absl::StatusOr<Rows> Connection::RunSimple(const Statement& statement, const Deadline& deadline) {
   if (auto opened = Open(deadline); !opened.ok()) return opened;
   if (!PQexitPipelineMode(pq_->conn) || !PQsendQuery(pq_->conn, statement.text)) return Lost("cannot send the query");
-  if (auto sent = Flush(deadline); !sent.ok()) return Fail(sent);
-  auto answer = Receive(statement, deadline);
-  if (!answer.ok()) return Fail(answer.status());
+  const Deadline due = patience_.ForQuery(deadline);
+  const absl::Status sent = Flush(due);
+  auto answer = sent.ok() ? Receive(statement, due) : sent;
+  if (!answer.ok()) return Fail(patience_.NoteResult(answer.status(), deadline));
   if (!answer->ok()) return Fail(answer->status());
   if (!PQenterPipelineMode(pq_->conn)) return Lost("cannot enter pipeline mode");
   return *std::move(answer);

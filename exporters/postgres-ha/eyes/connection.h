@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
+#include "common/net/patience.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/connection_options.h"
 
@@ -93,6 +94,7 @@ class Connection {
   int fd() const;                   // of the open or pending session, -1 without one
   int sessions() const { return sessions_; }  // opened so far
   bool open() const;
+  const Patience& patience() const { return patience_; }
   const std::string& host() const { return options_.host; }
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
   // Whether other clients may get the server's session next. A pooler may also ignore the options of the login.
@@ -107,11 +109,14 @@ class Connection {
   absl::Status Fail(absl::Status status);
   absl::Status Start(const std::string& password, const Deadline& deadline);
   absl::Status Refused(const std::string& message, const Deadline& deadline);
+  absl::Status LogIn(const Deadline& deadline);
   absl::Status Proceed(const Deadline& deadline);
   absl::Status Drain(const Deadline& deadline);
   absl::Status Ask(const std::vector<std::vector<Statement>>& groups);
   absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Exchange(const std::vector<std::vector<Statement>>& groups,
                                                              const Deadline& deadline);
+  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> Query(const std::vector<std::vector<Statement>>& groups,
+                                                          const Deadline& deadline);
   absl::Status Flush(const Deadline& deadline);
   absl::Status AwaitResult(const Deadline& deadline);
   absl::StatusOr<absl::StatusOr<Rows>> Receive(const Statement& statement, const Deadline& deadline);
@@ -122,6 +127,7 @@ class Connection {
   std::string Where() const;
 
   ConnectionOptions options_;
+  const Patience patience_;
   Duration give_up_pending_;
   std::unique_ptr<Libpq> pq_;
   std::function<bool()> wanted_;

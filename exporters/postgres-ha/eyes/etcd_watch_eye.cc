@@ -1,10 +1,10 @@
 #include "exporters/postgres-ha/eyes/etcd_watch_eye.h"
 
 EtcdWatchEye::EtcdWatchEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string site,
-                           EtcdOptions options)
+                           EtcdOptions options, QueryTimeout timeout)
     : board_(std::move(board)),
       site_(std::move(site)),
-      watch_(options, [this](DcsLook look) { Post(std::move(look)); }) {}
+      watch_(options, timeout, [this](DcsLook look) { Post(std::move(look)); }) {}
 
 void EtcdWatchEye::Post(DcsLook look) {
   board_->Post({{"etcd_watch " + site_, woke_, Clock::now()}, {site_, ""}, std::move(look)});

@@ -10,7 +10,7 @@
 // is known within milliseconds and nothing is polled.
 class EtcdWatchEye : public Collector {
  public:
-  EtcdWatchEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string site, EtcdOptions options);
+  EtcdWatchEye(std::shared_ptr<EyeBoard<Evidence>> board, std::string site, EtcdOptions options, QueryTimeout timeout);
   Next Look(const Deadline& deadline) override;
 
  private:

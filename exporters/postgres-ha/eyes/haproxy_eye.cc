@@ -52,13 +52,22 @@ HttpOptions Limited(HttpOptions http) {
 }  // namespace
 
 HaproxyEye::HaproxyEye(std::shared_ptr<DataSetBoard> board, std::string site,
-                       HaproxyOptions options)
+                       HaproxyOptions options, QueryTimeout timeout)
     : board_(std::move(board)),
       site_(std::move(site)),
       options_(std::move(options)),
       socket_(options_.socket()),
       url_(CsvUrl(options_.unmasked_url.empty() ? options_.url : options_.unmasked_url)),
-      client_(Limited(ToHttpOptions(options_.http))) {}
+      socket_patience_(socket_, timeout),
+      client_(Limited(ToHttpOptions(options_.http, timeout))) {}
+
+absl::StatusOr<std::string> HaproxyEye::ReadSocket(const Deadline& deadline) const {
+  const Instant asked = Clock::now();
+  auto text = AskSocket(socket_, socket_patience_.ForQuery(deadline));
+  if (!text.ok()) return socket_patience_.NoteResult(text.status(), deadline);
+  socket_patience_.NoteResponse(Clock::now() - asked);
+  return text;
+}
 
 absl::StatusOr<std::string> HaproxyEye::Get(const Deadline& deadline) {
   auto reply = client_.Get(url_, deadline);
@@ -71,7 +80,7 @@ absl::StatusOr<std::string> HaproxyEye::Get(const Deadline& deadline) {
 }
 
 absl::StatusOr<std::vector<HaproxyServer>> HaproxyEye::Ask(const Deadline& deadline) {
-  auto csv = socket_.empty() ? Get(deadline) : AskSocket(socket_, deadline);
+  auto csv = socket_.empty() ? Get(deadline) : ReadSocket(deadline);
   if (!csv.ok()) return csv.status();
   auto servers = ParseHaproxyStats(*csv);
   if (servers.ok()) return servers;

@@ -4,6 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/http/client.h"
+#include "common/net/patience.h"
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/verdict/verdict.h"
 
@@ -14,11 +15,12 @@
 // socket or the URL.
 class HaproxyEye : public Collector {
  public:
-  HaproxyEye(std::shared_ptr<DataSetBoard> board, std::string site, HaproxyOptions options);
+  HaproxyEye(std::shared_ptr<DataSetBoard> board, std::string site, HaproxyOptions options, QueryTimeout timeout = {});
   Next Look(const Deadline& deadline) override;
 
  private:
   absl::StatusOr<std::vector<HaproxyServer>> Ask(const Deadline& deadline);
+  absl::StatusOr<std::string> ReadSocket(const Deadline& deadline) const;
   absl::StatusOr<std::string> Get(const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;
@@ -26,6 +28,7 @@ class HaproxyEye : public Collector {
   const HaproxyOptions options_;
   const std::string socket_;  // path; "": by HTTP
   const std::string url_;     // of the statistics as CSV
+  const Patience socket_patience_;
   HttpClient client_;
 };
 

@@ -22,14 +22,14 @@ JsonValue RangeRequest(const std::string& prefix, JsonObject options = {}) {
 
 }  // namespace
 
-LockWatch::LockWatch(const EtcdOptions& options, std::function<void(DcsLook)> tell,
+LockWatch::LockWatch(const EtcdOptions& options, std::optional<QueryTimeout> timeout, std::function<void(DcsLook)> tell,
                      Duration check_interval)
     : prefix_(options.prefix),
       tell_(std::move(tell)),
       check_interval_(check_interval),
-      stream_(WithoutUser(ToHttpOptions(options.http))) {
+      stream_(WithoutUser(ToHttpOptions(options.http, timeout))) {
   for (auto& url : options.endpoints)
-    clients_.push_back(std::make_unique<EtcdClient>(url, ToHttpOptions(options.http)));
+    clients_.push_back(std::make_unique<EtcdClient>(url, ToHttpOptions(options.http, timeout)));
 }
 
 absl::Status LockWatch::Connect(const Deadline& deadline) {

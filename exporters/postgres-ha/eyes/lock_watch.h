@@ -25,7 +25,7 @@
 class LockWatch {
  public:
   // `options` has an endpoint. `tell` is called by Look(), at once for every event.
-  LockWatch(const EtcdOptions& options, std::function<void(DcsLook)> tell,
+  LockWatch(const EtcdOptions& options, std::optional<QueryTimeout> timeout, std::function<void(DcsLook)> tell,
             Duration check_interval = std::chrono::seconds(5));
   // Takes what the stream has for us, connecting and checking as need be. Says when to come again:
   // when its socket is readable, or at the time of the next check or attempt.

@@ -15,6 +15,8 @@ constexpr Duration kClusterBackOff = 10s;
 // Longer than a request is waited out: else nothing else would ever be asked.
 // It is shorter than /config stays fresh, so that one slow response does not make the settings unknown.
 constexpr Duration kSilentBackOff = 2min;
+// A distant Patroni takes a second for each request, and its list of members must not grow old meanwhile.
+constexpr Duration kExtrasWithin = 2s;
 constexpr Duration kAfterChange = 10s;
 // A request that is waited out ends with a look: this much later at most.
 constexpr Duration kGivenUpBy = 5s;
@@ -83,15 +85,16 @@ bool PatroniEye::LeaderChanged(const PatroniLook& look) {
   return !std::exchange(leader_, leader).empty();
 }
 
-absl::Status PatroniEye::AskExtras(const Deadline& deadline, Instant half, PatroniLook& look) {
+absl::Status PatroniEye::AskExtras(const Deadline& deadline, Instant until, PatroniLook& look) {
   absl::Status status;
   auto ask = [&](Extra& extra, bool at_once, auto take) {
     Instant now = Clock::now();
-    if (now >= half || now < extra.silent_until || (now < extra.due && !at_once)) return;
+    if (now >= until || now < extra.silent_until || (now < extra.due && !at_once)) return;
     auto body = Body(extra.path, deadline);
     absl::Status taken = body.ok() ? take(*body) : body.status();
     if (taken.ok()) extra.due = now + extra.interval;
     if (absl::IsDeadlineExceeded(taken)) {
+      until = now;
       extra.silent_until = now + kSilentBackOff;
       extra_given_up_ = now + wait_out_ + kGivenUpBy;
     }
@@ -122,7 +125,7 @@ Next PatroniEye::Look(const Deadline& deadline) {
   Instant begin = Clock::now();
   PatroniLook look;
   auto status = AskCluster(deadline, look);
-  status.Update(AskExtras(deadline, begin + (deadline.at() - begin) / 2, look));
+  status.Update(AskExtras(deadline, begin + kExtrasWithin, look));
   look.asked = asked_;
   board_->Post({{eye_, begin, Clock::now()}, member_, std::move(look)});
   return {std::move(status), NextMoment(begin, interval_)};

@@ -8,7 +8,7 @@
 
 // The eye on one Patroni. Patroni 4 has five threads in all, so there is never a second question
 // before the first is answered or waited out (HttpOptions::wait_out). In each look it asks what
-// runs no SQL there: /cluster, or /liveness while that is silent. In the first half of a look it
+// runs no SQL there: /cluster, or /liveness while that is silent. In the first two seconds of a look it
 // also asks what else is due:
 //   /config, /history  every minute, in each look for ten seconds after the leader or its timeline
 //                      changed, and /history as long as the verdict wants it. Patroni answers both
@@ -34,7 +34,7 @@ class PatroniEye : public Collector {
   };
   absl::StatusOr<std::string> Body(const char* path, const Deadline& deadline);
   absl::Status AskCluster(const Deadline& deadline, PatroniLook& look);
-  absl::Status AskExtras(const Deadline& deadline, Instant half, PatroniLook& look);
+  absl::Status AskExtras(const Deadline& deadline, Instant until, PatroniLook& look);
   bool LeaderChanged(const PatroniLook& look);
 
   const std::shared_ptr<DataSetBoard> board_;

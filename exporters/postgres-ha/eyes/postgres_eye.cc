@@ -83,19 +83,19 @@ std::vector<long long> HeartbeatsTold(Connection& connection) {
 }  // namespace
 
 PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
-                         ConnectionOptions options, Duration interval, Duration patience)
+                         ConnectionOptions options, Duration interval, QueryTimeout timeout)
     : board_(std::move(board)),
       member_(std::move(member)),
       eye_(PostgresEyeName(member_)),
       interval_(interval),
-      patience_(patience),
+      usual_timeout_(timeout.limit),
       address_(options.server_name.empty() ? "" : options.host),
-      shutdown_test_(options),
-      session_(std::move(options)),
-      survey_(std::min<Duration>(patience / 3, 1s)) {}
+      shutdown_test_(WithTimeout(options, timeout)),
+      session_(WithTimeout(std::move(options), timeout)),
+      survey_(std::min<Duration>(timeout.limit / 3, 1s)) {}
 
 Next PostgresEye::Look(const Deadline& due) {
-  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
   SqlLook look;
   // Standbys refuse to listen.
   const int session = session_.connection().open() ? session_.connection().sessions() : 0;
@@ -138,7 +138,7 @@ Next PostgresEye::Look(const Deadline& due) {
   look.heartbeats = HeartbeatsTold(session_.connection());
   board_->Post({{eye_, begin, Clock::now()}, member_, look});
   session_.GiveWay(look, deadline);
-  if (responded) ReadWhatIsDue(look, deadline);
+  if (responded) ReadWhatIsDue(look, begin, deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
   board_->With([&](const DataSet& d) {
@@ -205,10 +205,9 @@ void PostgresEye::RenewSharedSession(Instant now) {
 absl::StatusOr<PostgresEye::Responses> PostgresEye::PollBetween(
     const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
     const std::function<void(const Responses&, SqlLook&)>& read) {
-  const Deadline patience(std::min(deadline.at(), Clock::now() + patience_));
-  const Instant begin = board_->Begin(eye_, patience);
+  const Instant begin = board_->Begin(eye_, deadline.AtMost(usual_timeout_));
   SqlLook look;
-  auto answers = session_.SeeAnd(more, patience, look);
+  auto answers = session_.SeeAnd(more, deadline, look);
   if (answers.ok()) {
     standby_ = look.in_recovery;
     read(*answers, look);
@@ -235,10 +234,11 @@ absl::StatusOr<PostgresEye::Responses> PostgresEye::ReadDetails(bool standby, co
 }
 
 // The status page must find the same faults whether or not anything scrapes the exporter.
-void PostgresEye::ReadWhatIsDue(const SqlLook& look, const Deadline& deadline) {
+void PostgresEye::ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline) {
   const Instant now = Clock::now();
   if (look.answer != Answer::kAnswered || !session_.connection().open()) return;
-  if (deadline.at() - now < patience_ / 2) return;  // This poll was slow, so the next one tries again.
+  const Duration timeout = session_.connection().patience().ForQuery(deadline).Left();
+  if (now - poll_begin > timeout / 2) return;  // This poll was slow, so the next one tries again.
   if (now >= details_due_) return ReadDetails(standby_, deadline).IgnoreError();
   if (standby_ || !survey_.IsDue(ServerOf(look), now, look.position)) return;
   const auto answers = PollBetween({survey_.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {

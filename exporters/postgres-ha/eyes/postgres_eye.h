@@ -14,10 +14,10 @@
 // prepared statement, and asked for details at a scrape, with such a look, in one round trip. Without scrapes, it asks for them by itself.
 class PostgresEye : public Collector {
  public:
-  // Looks come every `interval`, and faster or slower when the board says so. A collection takes no longer than
-  // `patience`: the server may have frozen, and the looks must go on.
+  // Looks come every `interval`, and faster or slower when the board says so. `timeout` applies to a
+  // collection, too: the server may have frozen, and the looks must go on.
   PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-              Duration interval, Duration patience);
+              Duration interval, QueryTimeout timeout);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
   Next Look(const Deadline& due) override;
 
@@ -26,7 +26,7 @@ class PostgresEye : public Collector {
   absl::StatusOr<Responses> PollBetween(const std::vector<std::vector<Statement>>& more, const Deadline& deadline,
                                         const std::function<void(const Responses&, SqlLook&)>& read);
   absl::StatusOr<Responses> ReadDetails(bool standby, const Deadline& deadline);
-  void ReadWhatIsDue(const SqlLook& look, const Deadline& deadline);
+  void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
@@ -34,7 +34,7 @@ class PostgresEye : public Collector {
   const std::shared_ptr<DataSetBoard> board_;
   const MemberId member_;
   const std::string eye_;
-  const Duration interval_, patience_;
+  const Duration interval_, usual_timeout_;
   const std::string address_;  // Empty unless the member was found behind a name.
   Connection shutdown_test_;
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();

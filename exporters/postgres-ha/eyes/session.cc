@@ -265,6 +265,7 @@ absl::StatusOr<Session::Responses> Session::Conclude(absl::StatusOr<Responses> a
   look.responded_late = connection_.TakeLateResponse();
   look.yields_to_pool = answers.ok() && connection_.HoldsUpPooler();
   look.crashed = connection_.crashed();
+  look.is_distant = connection_.patience().IsDistant();
   return answers;
 }
 

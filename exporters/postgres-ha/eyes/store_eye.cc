@@ -7,19 +7,22 @@
 namespace {
 
 // The kernel accepts connections even for a frozen server, but only a running one closes them when the client does.
-absl::Status CheckServerRuns(const HostPort& server, const Deadline& deadline) {
-  const auto socket = Dial(server.host, server.port, deadline);
+absl::Status CheckServerRuns(const HostPort& server, const Patience& patience, const Deadline& deadline) {
+  const auto socket = Dial(server.host, server.port, patience.ForConnectionStep(deadline));
   if (!socket.ok()) return socket.status();
   shutdown(socket->fd(), SHUT_WR);
-  if (deadline.Wait(socket->fd(), POLLIN) != 0) return absl::OkStatus();
-  return absl::DeadlineExceededError(ToText(server) + ": accepts connections, but does not respond");
+  const Instant asked = Clock::now();
+  if (patience.ForQuery(deadline).Wait(socket->fd(), POLLIN) == 0)
+    return absl::DeadlineExceededError(ToText(server) + ": accepts connections, but does not respond");
+  patience.NoteResponse(Clock::now() - asked);
+  return absl::OkStatus();
 }
 
 }  // namespace
 
 Next StoreEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
-  const absl::Status status = CheckServerRuns(server_, deadline);
+  const absl::Status status = patience_.NoteResult(CheckServerRuns(server_, patience_, deadline), deadline);
   const std::string address = ToText(server_);
   board_->Post({{"store " + address, begin, Clock::now()}, {}, StoreLook{address, status.ok()}});
   return {status, begin + kStoreInterval};

@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "common/endpoint/host_port.h"
+#include "common/net/patience.h"
 #include "common/scrape/scrape.h"
 #include "exporters/postgres-ha/evidence.h"
 
@@ -9,11 +10,12 @@
 // connection. Patroni's member list shows that the store as a whole has a quorum.
 class StoreEye : public Collector {
  public:
-  StoreEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort server)
-      : board_(std::move(board)), server_(std::move(server)) {}
+  StoreEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort server, QueryTimeout timeout = {})
+      : board_(std::move(board)), server_(std::move(server)), patience_(ToText(server_), timeout) {}
   Next Look(const Deadline& deadline) override;
 
  private:
   const std::shared_ptr<EyeBoard<Evidence>> board_;
   const HostPort server_;
+  const Patience patience_;
 };

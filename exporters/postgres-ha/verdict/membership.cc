@@ -70,10 +70,18 @@ bool Membership::IsAlone() const {
   return activity != nullptr && activity->senders.empty();
 }
 
-bool Membership::AdaptInterval() {
+bool Membership::AdaptPolls() {
   const Duration usual = configured_.sites.front().look_interval;
   const Duration interval = IsAlone() ? options_.lone_interval.value_or(usual) : usual;
-  if (std::exchange(options_.sites.front().look_interval, interval) == interval) return false;
+  bool has_changed = std::exchange(options_.sites.front().look_interval, interval) != interval;
+  for (SiteOptions& site : options_.sites) {
+    const bool is_distant = std::ranges::any_of(members_, [&](auto& item) {
+      return item.second.sql && item.second.sql->is_distant && item.first.site == site.name;
+    });
+    const Duration deadline = site.query_timeout.UsualPoll(is_distant);
+    has_changed |= std::exchange(site.look_deadline, deadline) != deadline;
+  }
+  if (!has_changed) return false;
   for (auto& [id, member] : members_) member.poll.fresh_for = FreshFor(options_, id.site);
   return true;
 }

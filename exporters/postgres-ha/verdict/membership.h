@@ -59,7 +59,7 @@ class Membership {
   std::map<std::string, PatroniLook> SplitBySite(const std::string& polled_site, PatroniLook look);
 
   const DataSetOptions& configured() const { return configured_; }
-  // Its etcd endpoints are those of EtcdUrls(), and its poll interval is that of AdaptInterval().
+  // Its etcd endpoints are those of EtcdUrls(), and its poll interval and deadlines are those of AdaptPolls().
   const DataSetOptions& options() const { return options_; }
   const ServerNames& names() const { return names_; }
   const Members& all() const { return members_; }
@@ -69,8 +69,9 @@ class Membership {
 
   // Whether the data set is a single server, which has reported that it streams to no standby.
   bool IsAlone() const;
-  // Applies DataSetOptions::lone_interval while that is so. Returns whether the interval has changed.
-  bool AdaptInterval();
+  // Applies DataSetOptions::lone_interval while that is so, and lets the polls of a site with a distant member count
+  // for longer. Returns whether anything has changed.
+  bool AdaptPolls();
 
   // The members of such a site have no address, unless one is configured. See AnnouncedAddresses.
   bool HasAmbiguousAddresses(const std::string& site) const { return ambiguous_sites_.contains(site); }

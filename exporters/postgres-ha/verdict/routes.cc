@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kNewShare = 250ms;
 // So many in a row make it sure that it is mended since: fewer may be luck.
 constexpr int kSure = 7;
+constexpr int kDistantRise = 3;
 // A load balancer that has sent no session to a member for this long has taken it out. The rules assume the same.
 constexpr Duration kReachedFor = std::chrono::minutes(10);
 // How long new sessions may time out on a busy server before that counts as a failure. The canary waits as long.
@@ -195,6 +196,9 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   if (!whole) return edge;
   if (whole->result != Result::kLikely) service.Looked(e.end);
   ServiceOptions debounce = ToServiceOptions(options_, look.route);
+  // Ten logins at a distant server would keep the outage open for so long that it pages.
+  if (look.fresh && e.end > e.begin)
+    debounce.rise = static_cast<int>(std::clamp<long>(kRouteTransition / (e.end - e.begin), kDistantRise, kRouteRise));
   if (server_is_slow) debounce.rise = 1;
   service.Configure(std::move(debounce));
   // Sessions that reach either server after a switchover are covered by kRouteRise.
@@ -230,7 +234,8 @@ RoutesStatus Routes::Status(Instant now) const {
   for (auto& [kind, judged] : judged_) status.services.emplace(kind, judged.service);
   for (auto& [key, polls] : watched_) {
     auto& [site, kind, fresh] = key;
-    const Duration patience = fresh ? HoldsFor(options_.sites.front().route_interval, 2s) : 3s;
+    const Duration patience = fresh ? HoldsFor(options_.sites.front().route_interval, 2s)
+                                    : std::max<Duration>(3s, LongestLookDeadline(options_));
     status.sessions.push_back({polls, site, kind, fresh, polls.state && now - polls.end <= patience});
   }
   return status;

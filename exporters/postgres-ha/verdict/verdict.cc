@@ -145,8 +145,9 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
 // The eyes are woken when a standby appears, because they would sleep for the intervals of a single server.
 void DataSet::AdaptPolls() {
   if (std::exchange(compared_members_, ComparesMembers()) != ComparesMembers()) ++looks_revision_;
-  if (!members_.AdaptInterval()) return;
+  if (!members_.AdaptPolls()) return;
   availability_.AdoptInterval(options());
+  routes_.Configure(options());
   client_outages_.Configure(options());
   ++looks_revision_;
 }

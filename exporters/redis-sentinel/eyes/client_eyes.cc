@@ -24,11 +24,12 @@ absl::Status StatusOfOneRun(RedisConnection& connection, const Batch& batch, con
   return error.ok() ? error : Named(connection.name(), error);
 }
 
-RedisConnectionOptions AsApplication(StreamOptions stream, const ApplicationOptions& application) {
-  return {.stream = std::move(stream),
+RedisConnectionOptions AsApplication(const RedisConnectionOptions& server, const ApplicationOptions& application) {
+  return {.stream = server.stream,
           .user = application.user,
           .password = application.password,
-          .pause_after_rejection = kApplicationPause};
+          .pause_after_rejection = kApplicationPause,
+          .timeout = server.timeout};
 }
 
 Batch BatchOf(const ApplicationOptions& application) {
@@ -76,12 +77,12 @@ std::optional<absl::Status> NewClientEye::Connect(const Deadline& deadline) {
 }
 
 ApplicationEye::ApplicationEye(std::shared_ptr<DeploymentBoard> board, std::string master, std::string node,
-                               StreamOptions stream, ApplicationOptions application)
+                               const RedisConnectionOptions& server, ApplicationOptions application)
     : ClientEye(std::move(board), kNewClientInterval),
       master_(std::move(master)),
       node_(std::move(node)),
       application_(std::move(application)),
-      connection_(AsApplication(std::move(stream), application_)) {}
+      connection_(AsApplication(server, application_)) {}
 
 std::optional<absl::Status> ApplicationEye::Connect(const Deadline& deadline) {
   if (!board_->With([&](const Deployment& deployment) { return MustServeApplication(deployment, master_, node_); }))
@@ -98,7 +99,7 @@ RouteEye::RouteEye(std::shared_ptr<DeploymentBoard> board, std::string master, R
       master_(std::move(master)),
       application_(std::move(application)),
       as_exporter_(options) {
-  if (application_) as_application_.emplace(AsApplication(options.stream, *application_));
+  if (application_) as_application_.emplace(AsApplication(options, *application_));
 }
 
 std::optional<absl::Status> RouteEye::Connect(const Deadline& deadline) {

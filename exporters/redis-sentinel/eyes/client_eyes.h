@@ -44,8 +44,8 @@ class NewClientEye : public ClientEye {
 // Logs in to one node as the application, and runs its command, while the node is the master or may become it.
 class ApplicationEye : public ClientEye {
  public:
-  ApplicationEye(std::shared_ptr<DeploymentBoard> board, std::string master, std::string node, StreamOptions stream,
-                 ApplicationOptions application);
+  ApplicationEye(std::shared_ptr<DeploymentBoard> board, std::string master, std::string node,
+                 const RedisConnectionOptions& server, ApplicationOptions application);
 
  private:
   std::optional<absl::Status> Connect(const Deadline& deadline) override;

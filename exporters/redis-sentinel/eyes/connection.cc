@@ -39,7 +39,10 @@ absl::Status FirstError(const Results& results) {
 }
 
 RedisConnection::RedisConnection(RedisConnectionOptions options)
-    : options_(WithoutTlsOnSockets(std::move(options))), stream_(options_.stream), reader_(options_.max_reply_bytes) {}
+    : options_(WithoutTlsOnSockets(std::move(options))),
+      patience_(ToText({host(), options_.stream.port}), options_.timeout),
+      stream_(options_.stream),
+      reader_(options_.max_reply_bytes) {}
 
 absl::Status RedisConnection::End(absl::Status status) {
   Close();
@@ -53,8 +56,7 @@ absl::Status RedisConnection::Refused(absl::Status status) {
   return End(std::move(status));
 }
 
-absl::Status RedisConnection::Open(const Deadline& deadline) {
-  if (open()) return absl::OkStatus();
+absl::Status RedisConnection::Dial(const Deadline& deadline) {
   auto password = options_.password.Read();
   if (!password.ok())
     return absl::InternalError("password_file " + std::string(password.status().message()));
@@ -62,8 +64,19 @@ absl::Status RedisConnection::Open(const Deadline& deadline) {
   if (refusal_ && refusal_->password == password_ && Clock::now() < refusal_->until)
     return refusal_->why;
   refusal_.reset();
-  auto connected = stream_.Connect(deadline);
+  auto connected = stream_.ConnectSocket(patience_.ForConnectionStep(deadline));
   if (!connected.ok()) return Refused(connected);
+  patience_.NoteConnection(stream_.fd());
+  return absl::OkStatus();
+}
+
+absl::Status RedisConnection::Open(const Deadline& deadline) {
+  if (open()) return absl::OkStatus();
+  if (!stream_.open())
+    if (auto dialled = Dial(deadline); !dialled.ok()) return dialled;
+  const absl::Status shaken = stream_.ContinueHandshake(patience_.ForConnectionStep(deadline));
+  is_handshaking_ = absl::IsDeadlineExceeded(shaken);
+  if (!shaken.ok()) return is_handshaking_ ? shaken : Refused(shaken);
   reader_ = RespReader(options_.max_reply_bytes);
   auth_unsent_ = !password_.empty();
   auth_unanswered_ = false;
@@ -97,7 +110,7 @@ absl::Status RedisConnection::Send(const Batch& batch, const Deadline& deadline)
     auth_unanswered_ = true;
   }
   for (const Command& command : batch) bytes += FormatCommand(command);
-  auto sent = stream_.Send(bytes, deadline);
+  auto sent = stream_.Send(bytes, patience_.ForQuery(deadline));
   return absl::IsDeadlineExceeded(sent) ? End(sent) : sent;
 }
 
@@ -153,15 +166,15 @@ absl::StatusOr<Reply> RedisConnection::Receive(const Deadline& deadline) {
 
 absl::StatusOr<Results> RedisConnection::Run(const Batch& batch, const Deadline& deadline) {
   auto results = RunKeepingSession(batch, deadline);
-  if (awaits_late_replies()) Close();
+  if (is_waiting()) Close();
   return results;
 }
 
 absl::StatusOr<Results> RedisConnection::Poll(const Batch& batch, const Deadline& deadline) {
   constexpr Duration kLateAtMost = std::chrono::seconds(5);  // A proxy acknowledges requests for a dead server, too.
   auto results = RunKeepingSession(batch, deadline);
-  if (!awaits_late_replies()) return results;
-  const bool is_slow = Clock::now() - caught_up_ < kLateAtMost && (IsUnixSocket(host()) || WasDelivered(fd()));
+  if (!is_waiting()) return results;
+  const bool is_slow = Clock::now() - caught_up_ < kLateAtMost && (IsUnixSocket(host()) || WasDelivered(stream_.fd()));
   if (!is_slow) Close();
   return results;
 }
@@ -170,13 +183,17 @@ absl::StatusOr<Results> RedisConnection::RunKeepingSession(const Batch& batch, c
   auto results = Exchange(batch, deadline);
   // Who has lost the network hears nobody.
   if (!results.ok() && OutcomeOf(results.status()) == PollOutcome::kSilent && !HasRoute(host())) return SystemError(name(), ENETUNREACH);
+  if (!results.ok()) return patience_.NoteResult(results.status(), deadline);
   return results;
 }
 
-absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Deadline& deadline) {
+absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Deadline& poll) {
   CloseIfEnded();
   const bool is_new = !open();
-  if (!awaits_late_replies()) caught_up_ = Clock::now();
+  if (!is_waiting()) caught_up_ = Clock::now();
+  if (auto opened = Open(poll); !opened.ok()) return opened;
+  const Instant asked = Clock::now();
+  const Deadline deadline = patience_.ForQuery(poll);
   reader_.BeginBatch();
   auto sent = Send(batch, deadline);
   Results results;
@@ -204,6 +221,7 @@ absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Dead
     else results.push_back(*std::move(reply));
   }
   if (!sent.ok()) return End(sent);
+  patience_.NoteResponse(Clock::now() - asked);
   if (reader_.held() > 0)
     return End(absl::DataLossError(name() + ": sent more replies than there were commands"));
   if (!results.empty() && std::all_of(results.begin(), results.end(), [](auto& r) {

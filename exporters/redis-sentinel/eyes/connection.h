@@ -5,6 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/deadline.h"
+#include "common/net/patience.h"
 #include "common/net/stream.h"
 #include "exporters/redis-sentinel/answer_error.h"
 #include "exporters/redis-sentinel/connection_options.h"
@@ -45,7 +46,8 @@ class RedisConnection {
   // leaves, that is the reason.
   absl::StatusOr<Results> Run(const Batch& batch, const Deadline& deadline);
   // Run() for a frequent poll. A slow server must not get a new login for each timeout. So if its host has acknowledged
-  // the request, the session is kept for up to 5 s, and the late replies are discarded.
+  // the request, the session is kept for up to 5 s, and the late replies are discarded. A slow TLS handshake is
+  // continued for as long.
   absl::StatusOr<Results> Poll(const Batch& batch, const Deadline& deadline);
   bool awaits_late_replies() const { return open() && late_replies_ > 0; }
 
@@ -57,9 +59,11 @@ class RedisConnection {
   absl::StatusOr<Reply> Receive(const Deadline& deadline);
   void BeginBatch() { reader_.BeginBatch(); }
 
+  const Patience& patience() const { return patience_; }
+
   void Close() { stream_.Close(); }
-  bool open() const { return stream_.open(); }
-  int fd() const { return stream_.fd(); }                  // -1 when not open
+  bool open() const { return stream_.open() && !is_handshaking_; }
+  int fd() const { return open() ? stream_.fd() : -1; }    // -1 when not open
   int sessions() const { return sessions_; }               // opened so far
   const std::string& name() const { return stream_.name(); }
   const std::string& host() const { return options_.stream.host; }
@@ -68,6 +72,8 @@ class RedisConnection {
 
  private:
   absl::Status Open(const Deadline& deadline);
+  absl::Status Dial(const Deadline& deadline);
+  bool is_waiting() const { return awaits_late_replies() || (stream_.open() && is_handshaking_); }
   absl::StatusOr<Results> RunKeepingSession(const Batch& batch, const Deadline& deadline);
   absl::StatusOr<Results> Exchange(const Batch& batch, const Deadline& deadline);
   absl::Status DiscardLateReplies(const Deadline& deadline);
@@ -79,7 +85,9 @@ class RedisConnection {
   absl::Status Refused(absl::Status status);  // ends the session, for a while if it is a refusal
 
   const RedisConnectionOptions options_;
+  const Patience patience_;
   Stream stream_;
+  bool is_handshaking_ = false;
   RespReader reader_;
   int sessions_ = 0;
   std::string password_;  // of this session

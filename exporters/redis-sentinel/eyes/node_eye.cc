@@ -13,18 +13,18 @@ constexpr Duration kPingAgain = 10min;  // after it was denied
 }  // namespace
 
 NodeEye::NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node,
-                 RedisConnectionOptions options, Duration interval, Duration patience,
+                 RedisConnectionOptions options, Duration interval, QueryTimeout timeout,
                  bool read_settings, bool has_sentinels, bool counts_flushes, bool is_drop_in)
     : board_(std::move(board)),
       node_(std::move(node)),
       eye_("redis " + node_),
       interval_(interval),
-      patience_(patience),
+      usual_timeout_(timeout.limit),
       has_sentinels_(has_sentinels),
       counts_flushes_(counts_flushes),
       is_drop_in_(is_drop_in),
       settings_(read_settings, has_sentinels),
-      connection_(std::move(options)),
+      connection_(WithTimeout(std::move(options), timeout)),
       reads_cluster_state_(is_drop_in) {}
 
 absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
@@ -51,8 +51,8 @@ Info::Yes NodeEye::ReadClusterState(const Deadline& deadline) {
   return {};
 }
 
-NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
-  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
+NodeLook NodeEye::Ask(const Deadline& due, bool is_scrape) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
   NodeLook look;
   look.node = node_;
   // Nobody asked for anything: it is the end.
@@ -68,6 +68,7 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   const int before = connection_.sessions();
   auto results = connection_.Poll(batch, deadline);
   look.status = results.status();
+  look.is_distant = connection_.patience().IsDistant();
   const Lookup lookup = LookupOf(connection_.host());
   look.has_several_addresses = lookup.has_several_addresses;
   if (!results.ok()) look.name_asked = lookup.asked;
@@ -97,7 +98,8 @@ NodeLook NodeEye::Ask(const Deadline& due, bool hurried) {
   if (look.info) is_replicating_ = look.info->link_up == true;
   if (look.info) has_denied_ = look.info->role == Role::kMaster && DeniedCommands(*look.info) > 0;
   if (look.info) save_failed_ = look.info->role == Role::kMaster && !look.info->rdb_ok.value_or(true);
-  if (!hurried || !absl::IsDeadlineExceeded(look.status)) board_->Post({{eye_, begin, Clock::now()}, look});
+  const bool was_cut_short = is_scrape && absl::IsDeadlineExceeded(look.status) && deadline.Over();
+  if (!was_cut_short) board_->Post({{eye_, begin, Clock::now()}, look});
   return look;
 }
 
@@ -117,9 +119,7 @@ Next NodeEye::Look(const Deadline& deadline) {
 absl::Status NodeEye::Collect(const Deadline& deadline, Samples& out) {
   const bool waited_for = connection_.open() && !connection_.awaits_late_replies();
   const int session = connection_.sessions();
-  const Deadline patience = Deadline::In(patience_);
-  const bool hurried = deadline.at() < patience.at();
-  NodeLook look = Ask(hurried ? deadline : patience, hurried);
+  NodeLook look = Ask(deadline, /*is_scrape=*/true);
   ShowRestarts(restarts_, out);
   if (look.info) ShowNode(*look.info, start_.Of(*look.info, Now::Read().unix_seconds), out);
   // The descriptor that the last look waits for is closed: only a failure makes it look again.

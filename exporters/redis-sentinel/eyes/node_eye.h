@@ -18,24 +18,24 @@
 // INFO without arguments: all versions have all that we use in it, and it costs a server 0.13 ms.
 class NodeEye : public Collector {
  public:
-  // `node`: as announced; `options`: where to dial it. A collection takes no longer than
-  // `patience`: the node may have frozen, and the looks must go on.
+  // `node`: as announced; `options`: where to dial it. `timeout` applies to a collection, too:
+  // the node may have frozen, and the looks must go on.
   NodeEye(std::shared_ptr<EyeBoard<RedisEvidence>> board, std::string node, RedisConnectionOptions options,
-          Duration interval, Duration patience, bool read_settings = false, bool has_sentinels = false,
+          Duration interval, QueryTimeout timeout, bool read_settings = false, bool has_sentinels = false,
           bool counts_flushes = false, bool is_drop_in = false);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
   Next Look(const Deadline& deadline) override;
 
  private:
-  // And posts the answer; that none came only if it was not `hurried`: in less time than a look has
+  // And posts the answer; that none came only if the deadline of a scrape did not cut the wait short:
   // that proves nothing, and a look follows at once.
-  NodeLook Ask(const Deadline& due, bool hurried);
+  NodeLook Ask(const Deadline& due, bool is_scrape);
   void Recognise(const Info& info);
   Info::Yes ReadClusterState(const Deadline& deadline);
 
   const std::shared_ptr<EyeBoard<RedisEvidence>> board_;
   const std::string node_, eye_;
-  const Duration interval_, patience_;
+  const Duration interval_, usual_timeout_;
   const bool has_sentinels_, counts_flushes_, is_drop_in_;
   SettingsQuery settings_;
   RenamesQuery renames_;

@@ -105,12 +105,12 @@ absl::StatusOr<SentinelLook> TakeSentinelAnswers(const Results& results,
 }
 
 SentinelEye::SentinelEye(std::shared_ptr<DeploymentBoard> board, std::string sentinel,
-                         RedisConnectionOptions options, Duration patience)
+                         RedisConnectionOptions options, QueryTimeout timeout)
     : board_(std::move(board)),
       sentinel_(std::move(sentinel)),
       eye_("sentinel " + sentinel_),
-      patience_(patience),
-      connection_(std::move(options)) {}
+      usual_timeout_(timeout.limit),
+      connection_(WithTimeout(std::move(options), timeout)) {}
 
 void SentinelEye::SayOnce(int unwatched) {
   if (unwatched == 0 || std::exchange(told_, true)) return;
@@ -160,11 +160,12 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
   return *std::move(look);
 }
 
-SentinelLook SentinelEye::Ask(const Deadline& due, bool hurried) {
-  const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
+SentinelLook SentinelEye::Ask(const Deadline& due, bool is_scrape) {
+  const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
   SentinelLook look = Query(deadline);
   look.sentinel = sentinel_;
-  if (!hurried || !absl::IsDeadlineExceeded(look.status)) board_->Post({{eye_, begin, Clock::now()}, look});
+  const bool was_cut_short = is_scrape && absl::IsDeadlineExceeded(look.status) && deadline.Over();
+  if (!was_cut_short) board_->Post({{eye_, begin, Clock::now()}, look});
   return look;
 }
 
@@ -190,9 +191,7 @@ Next SentinelEye::Look(const Deadline& deadline) {
 }
 
 absl::Status SentinelEye::Collect(const Deadline& deadline, Samples& out) {
-  const Deadline patience = Deadline::In(patience_);
-  const bool hurried = deadline.at() < patience.at();
-  SentinelLook look = Ask(hurried ? deadline : patience, hurried);
+  SentinelLook look = Ask(deadline, /*is_scrape=*/true);
   const double now = Now::Read().unix_seconds;
   if (look.info) ShowSentinel(*look.info, start_.Of(*look.info, now), now, out);
   return StatusOf(look);

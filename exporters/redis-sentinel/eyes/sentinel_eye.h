@@ -17,15 +17,15 @@
 // again, at once. At a scrape it shows what the Sentinel says of itself.
 class SentinelEye : public Collector {
  public:
-  // `sentinel`: as the verdict names it; `options`: where to dial it. A collection takes no longer
-  // than `patience`, so that the looks go on.
+  // `sentinel`: as the verdict names it; `options`: where to dial it. `timeout` applies to a
+  // collection, too, so that the looks go on.
   SentinelEye(std::shared_ptr<DeploymentBoard> board, std::string sentinel,
-              RedisConnectionOptions options, Duration patience);
+              RedisConnectionOptions options, QueryTimeout timeout);
   absl::Status Collect(const Deadline& deadline, Samples& out) override;
   Next Look(const Deadline& deadline) override;
 
  private:
-  SentinelLook Ask(const Deadline& due, bool hurried);  // and posts it, as NodeEye does
+  SentinelLook Ask(const Deadline& due, bool is_scrape);  // and posts it, as NodeEye does
   SentinelLook Query(const Deadline& deadline);
   absl::StatusOr<Results> Run(const Deadline& deadline);  // SentinelBatch(), and the check of the rights
   void SayOnce(int unwatched);
@@ -33,7 +33,7 @@ class SentinelEye : public Collector {
 
   const std::shared_ptr<DeploymentBoard> board_;
   const std::string sentinel_, eye_;
-  const Duration patience_;
+  const Duration usual_timeout_;
   RedisConnection connection_;
   std::vector<std::string> names_;  // of the masters to ask for
   bool told_ = false;               // that there are too many

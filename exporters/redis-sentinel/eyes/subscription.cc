@@ -23,11 +23,12 @@ absl::Status Subscription::Open(const Deadline& deadline) {
   alive_ = Clock::now();
   connection_.BeginBatch();
   auto status = connection_.Send({subscribe}, deadline);
+  const Deadline confirmed_by = connection_.patience().ForQuery(deadline);
   while (status.ok() && !open()) {
-    auto reply = connection_.Receive(deadline);
+    auto reply = connection_.Receive(confirmed_by);
     status = reply.ok() ? Take(*std::move(reply)) : reply.status();
   }
-  return status.ok() ? status : Lost(status);
+  return status.ok() ? status : Lost(connection_.patience().NoteResult(status, deadline));
 }
 
 // In subscriber mode all replies are arrays: what it is, and then pattern, channel and text, or a

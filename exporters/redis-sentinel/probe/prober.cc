@@ -79,16 +79,22 @@ RedisConnectionOptions WithoutPause(RedisConnectionOptions options) {
   return options;
 }
 
+QueryTimeout ProbeTimeout(QueryTimeout of_polls) {
+  return of_polls.AtLeast(ServerProber::kPollTimeoutsPerProbe * of_polls.limit);
+}
+
 }  // namespace
 
 ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-                           Duration poll_timeout, std::set<WatchedKey> keys, std::optional<Duration> drop_in_timeout)
+                           QueryTimeout poll_timeout, std::set<WatchedKey> keys,
+                           std::optional<Duration> drop_in_timeout)
     : board_(std::move(board)),
       server_(std::move(server)),
       is_drop_in_(drop_in_timeout.has_value()),
-      timeout_(drop_in_timeout.value_or(kPollTimeoutsPerProbe * poll_timeout)),
+      timeout_(drop_in_timeout.value_or(ProbeTimeout(poll_timeout).LongestPoll())),
       keys_(std::move(keys)),
-      connection_(is_drop_in_ ? WithoutPause(std::move(options)) : std::move(options)) {}
+      connection_(is_drop_in_ ? WithoutPause(std::move(options))
+                              : WithTimeout(std::move(options), ProbeTimeout(poll_timeout))) {}
 
 absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Deadline end = deadline.AtMost(timeout_);

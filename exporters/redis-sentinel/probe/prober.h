@@ -14,14 +14,14 @@
 // last poll failed.
 class ServerProber : public Prober {
  public:
-  // This allows for a connection, a TLS handshake and the batch. A slower server also fails its polls.
+  // The batch is longer than that of a poll. A slower server also fails its polls.
   static constexpr int kPollTimeoutsPerProbe = 3;
 
   // `server` is the name that the verdict uses. `poll_timeout` is the key query_timeout.
   // With `drop_in_timeout` it acts as redis_exporter does: it ignores the polls, logs in for each request, and waits
   // for that long.
   ServerProber(std::shared_ptr<DeploymentBoard> board, std::string server, RedisConnectionOptions options,
-               Duration poll_timeout, std::set<WatchedKey> keys = {}, std::optional<Duration> drop_in_timeout = {});
+               QueryTimeout poll_timeout, std::set<WatchedKey> keys = {}, std::optional<Duration> drop_in_timeout = {});
   absl::Status Probe(const Deadline& deadline, ProbePage& out) override;
 
  private:

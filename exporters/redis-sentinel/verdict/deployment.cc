@@ -82,6 +82,7 @@ bool Deployment::IsAmbiguous(const NodeLook& look) const {
 void Deployment::Step(const RedisEvidence& e, const Now& now) {
   if (auto* look = std::get_if<NodeLook>(&e.seen); look != nullptr && look->is_sentinel) FollowKindOfServer(look->node, true);
   if (auto* look = std::get_if<SentinelLook>(&e.seen); look != nullptr && look->is_node) FollowKindOfServer(look->sentinel, false);
+  AdaptToDistance(e);
   if (auto* sentinel = std::get_if<SentinelLook>(&e.seen)) Step(e, *sentinel, now);
   if (auto* lookup = std::get_if<NameLook>(&e.seen)) {
     names_.Observe(*lookup, e.begin);
@@ -130,6 +131,16 @@ void Deployment::Step(const RedisEvidence& e, const Now& now) {
   SaveChangedDatasets(e.end);
   fast_ = std::any_of(sets_.begin(), sets_.end(),
                       [&](auto& item) { return item.second.wants_fast_polls(e.end); });
+}
+
+// The polls of a distant node take longer, so their results have to count for longer.
+void Deployment::AdaptToDistance(const RedisEvidence& e) {
+  constexpr Duration kDistantFor = std::chrono::minutes(1);
+  if (auto* look = std::get_if<NodeLook>(&e.seen); look != nullptr && look->is_distant)
+    distant_until_ = e.end + kDistantFor + options_.look_interval;
+  const Duration deadline = options_.query_timeout.UsualPoll(e.end < distant_until_);
+  if (std::exchange(options_.look_deadline, deadline) == deadline) return;
+  for (auto& [name, set] : sets_) set.ConfigureParts(options_);
 }
 
 // The size of a small data set may change with every poll, and each save rewrites the whole file.

@@ -58,6 +58,7 @@ class Deployment final : public ServiceVerdict {
   void Refresh();  // nodes_ and sentinels_
   void UpdateDiscovered(const Now& now);
   void UpdateDiscoveredReplicas();
+  void AdaptToDistance(const RedisEvidence& evidence);
   void SaveChangedDatasets(Instant now);
   std::vector<const Service*> Services() const override;
   int DetailsRevision() const override;
@@ -82,6 +83,7 @@ class Deployment final : public ServiceVerdict {
   bool fast_ = false;
   bool curious_ = false;  // an event asks for looks that have not been asked for yet
   Instant curious_at_ = Instant();
+  Instant distant_until_ = Instant::min();
   int looks_revision_ = 0, targets_revision_ = 0, saved_revision_ = 0;
 };
 

@@ -15,6 +15,7 @@
 class NodeRegistry {
  public:
   void Configure(const DeploymentOptions& options);
+  void ForgetReached();
 
   // Adds a node that a Sentinel lists, or renews its entry. `run_id` may be empty.
   void List(const HostPort& address, const std::string& run_id, Instant at);

@@ -67,13 +67,16 @@ bool IsForeign(const NodesByName& nodes, const std::string& name) {
 
 void NodeRegistry::Configure(const DeploymentOptions& options) {
   stale_after_ = HoldsFor(options.look_interval, options.look_deadline);
-  slow_after_ = options.look_deadline / 4;
+  slow_after_ = options.query_timeout.limit / 4;
   forget_after_ = options.forget_after;
   forget_last_replica_after_ = options.forget_last_replica_after;
   has_sentinels_ = !options.standalone();
   // The canary increments its key, and renews its expiry.
   canary_writes_per_second_ = options.canary.interval > Duration::zero() ? 2 / Seconds(options.canary.interval) : 0;
-  for (auto& [name, node] : nodes_) node.reached = false;  // A new address_map may lead somewhere else.
+}
+
+void NodeRegistry::ForgetReached() {
+  for (auto& [name, node] : nodes_) node.reached = false;
 }
 
 WatchedNode& NodeRegistry::Add(const std::string& name) {
@@ -138,7 +141,10 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   node.result = result;
   node.begin = e.begin;
   node.end = e.end;
-  if (e.end - e.begin > slow_after_) node.slow = e.end;
+  // The quickest poll shows the distance, and a long response needs a second round trip.
+  const Duration took = e.end - e.begin;
+  if (look.info) node.quickest_poll = std::min(took, node.quickest_poll.value_or(took));
+  if (took > slow_after_ + 2 * node.quickest_poll.value_or(Duration())) node.slow = e.end;
   if (look.renames) node.renames = *look.renames && !renames_work_;
   if (!look.info) {
     node.silence = {node.silence ? node.silence->first : e.begin, e.begin};

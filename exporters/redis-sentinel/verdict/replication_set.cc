@@ -63,6 +63,12 @@ void ReplicationSet::Configure(const DeploymentOptions& options) {
   members_.standalone = options.standalone();
   for (auto& server : options.servers)
     if (!members_.names.Of(server).IsExpanded()) members_.nodes.List(server, "", {});
+  members_.nodes.ForgetReached();  // A new address_map may lead somewhere else.
+  ConfigureParts(options);
+}
+
+void ReplicationSet::ConfigureParts(const DeploymentOptions& options) {
+  options_ = options;
   members_.nodes.Configure(options);
   members_.sentinels.Configure(options);
   availability_.Configure(options);

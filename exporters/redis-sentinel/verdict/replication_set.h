@@ -14,6 +14,7 @@ class ReplicationSet {
   // `scope` is the master's name in labels and on the status page.
   ReplicationSet(const DeploymentOptions& options, const std::string& scope);
   void Configure(const DeploymentOptions& options);
+  void ConfigureParts(const DeploymentOptions& options);  // Enough if the servers are the same.
 
   void Step(const RedisEvidence& evidence, const NodeLook& look, const Now& now);
   // `view` is what the Sentinel reported about this master, or null if the poll yielded nothing about it.

@@ -70,6 +70,7 @@ struct WatchedNode {
   bool renames = false;                     // commands that a Sentinel promotes with, which may not know their names
   std::optional<Instant> refused;           // nothing listens there since, at the latest
   std::optional<Instant> slow;              // it took long to answer, or did not, last
+  std::optional<Duration> quickest_poll;
   bool was_replaced = false;                // It is down, and another address has taken its place.
   Lineage lineage;
   Seen<NodeSettings> settings;

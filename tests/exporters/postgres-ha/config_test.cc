@@ -23,7 +23,7 @@ TEST(Config, WithoutAFileIsTheLocalPatroni) {
   EXPECT_EQ(site.patroni, std::vector<std::string>{"http://127.0.0.1:8008"});
   EXPECT_EQ(site.connection.user, "");
   EXPECT_EQ(site.connection.database, "postgres");
-  EXPECT_EQ(site.look_deadline, 500ms);
+  EXPECT_EQ(site.query_timeout, QueryTimeout{.limit = 500ms});
   EXPECT_EQ(site.expected_members, std::nullopt);
   const Objectives& o = sets->at(0).objectives;
   EXPECT_EQ(o.replication_lag_seconds, 10);
@@ -50,8 +50,8 @@ anchors: ["10.0.0.1:53"]
   auto& main = sets->at(0);
   ASSERT_EQ(main.sites.size(), 2u);
   EXPECT_EQ(main.sites[0].patroni[0], "http://a:8008");
-  EXPECT_EQ(main.sites[0].look_deadline, 500ms);
-  EXPECT_EQ(main.sites[1].look_deadline, 2s);  // another site is far away
+  EXPECT_EQ(main.sites[0].query_timeout.limit, 500ms);
+  EXPECT_EQ(main.sites[1].query_timeout.limit, 2s);  // another site is far away
   EXPECT_EQ(main.sites[1].connection.user, "v");
   EXPECT_EQ(main.sites[1].connection.password.value, "p");
   EXPECT_EQ(main.sites[0].look_interval, 200ms);

@@ -139,7 +139,7 @@ TEST(PostgresPoll, WaitingForTheBoardIsNoTimeout) {
     AwaitClose(s);
   });
   const auto board = std::make_shared<BusyBoard>();
-  PostgresEye(board, {"on-premise", "pg1"}, To(peer), 250ms, 10s).Look(Deadline::In(-10s));
+  PostgresEye(board, {"on-premise", "pg1"}, To(peer), 250ms, {10s}).Look(Deadline::In(-10s));
   EXPECT_EQ(board->poll.answer, Answer::kDenied) << board->poll.error;
 }
 
@@ -154,7 +154,7 @@ struct LastAnchorLook : EyeBoard<Evidence> {
 ISOLATED_TEST(AnchorEyeIsolated, ReachesAnAnchorThatAcceptsOrRefuses) {
   const auto reaches = [](const HostPort& anchor) {
     const auto board = std::make_shared<LastAnchorLook>();
-    const absl::Status status = AnchorEye(board, anchor).Look(Deadline::In(10s)).status;
+    const absl::Status status = AnchorEye(board, anchor, {}).Look(Deadline::In(10s)).status;
     CHECK_THAT(board->reached == status.ok());
     return status.ok();
   };
@@ -174,6 +174,21 @@ ISOLATED_TEST(PostgresConnectionIsolated, AnAddressWithoutARouteGetsNoTurn) {
   CHECK_THAT(!connection.Open(Deadline::In(20s)).ok());
   CHECK_THAT(MetBy(connection.answer()) == PollOutcome::kClosed);
   CHECK_THAT(connection.addresses() == 1);
+}
+
+TEST(PostgresConnection, ALoginMayTakeLongerThanAQuery) {
+  Peer peer([](const Socket& s) {
+    Heard(s);
+    Deadline::In(150ms).Sleep();  // This is the distance.
+    Send(s, kWelcome, Deadline::In(5s));
+    AwaitClose(s);
+  });
+  Connection connection(WithTimeout(To(peer), {.limit = 50ms, .is_configured = true}));
+  connection.patience().NoteResponse(150ms);
+  EXPECT_EQ(connection.Open(Deadline::In(1min)), absl::OkStatus());
+  const absl::Status query = connection.Run({{{"one", "select 1"}}}, Deadline::In(1min)).status();
+  EXPECT_TRUE(absl::IsDeadlineExceeded(query)) << query;
+  EXPECT_THAT(query.ToString(), HasSubstr("query_timeout"));
 }
 
 }  // namespace connection_test

@@ -26,12 +26,14 @@ TEST(Deadlines, AFrozenHaproxyIsDownWhenItsFirstPollEndsAfterHalfASecond) {
       std::string("clusters: [{name: a, site: home, members: [{name: pg1, host: 10.0.0.1}], haproxy: [{url: \"") +
           kHaproxy + "\"}]}]");
   const Group group = LoadGroups(fields, {}).value().at(0);
+  auto& board = dynamic_cast<DataSetBoard&>(*group.judge);
+  const SiteOptions site = board.With([](const DataSet& d) { return d.options().sites.at(0); });
   const std::vector<Target> targets = group.targets();
   const auto target = std::ranges::find(targets, "haproxy", &Target::kind);
   ASSERT_TRUE(target != targets.end());
-  EXPECT_EQ(target->look_deadline, std::chrono::milliseconds(500));
+  EXPECT_TRUE(target->made_from ==
+              MadeFrom(std::tuple(site.name, site.haproxies.at(0), QueryTimeout{std::chrono::milliseconds(500)})));
 
-  auto& board = dynamic_cast<DataSetBoard&>(*group.judge);
   const auto poll = [&](double begin, double end, bool answered) {
     HaproxyLook look;
     look.name = kHaproxy;

@@ -80,7 +80,8 @@ struct Eye {
     options.sites[0].haproxies[0].http.user = password.empty() ? "" : "me";
     options.sites[0].haproxies[0].http.password.value = password;
     board = MakeBoard(options);
-    eye = std::make_unique<HaproxyEye>(board, "on-premise", options.sites[0].haproxies[0]);
+    const QueryTimeout only_the_deadline{std::chrono::minutes(1)};
+    eye = std::make_unique<HaproxyEye>(board, "on-premise", options.sites[0].haproxies[0], only_the_deadline);
   }
   absl::Status Look(Duration patience = std::chrono::seconds(5)) {
     Instant begin = Clock::now();

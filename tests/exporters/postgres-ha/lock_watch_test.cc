@@ -50,7 +50,7 @@ class LockWatchTest : public testing::Test {
 
   FakeEtcd first_, second_;
   std::vector<DcsLook> told_;
-  LockWatch watch_{Options(), [this](DcsLook look) { told_.push_back(std::move(look)); }, 200ms};
+  LockWatch watch_{Options(), std::nullopt, [this](DcsLook look) { told_.push_back(std::move(look)); }, 200ms};
   Next next_;
 };
 
@@ -83,7 +83,7 @@ TEST_F(LockWatchTest, SaysThatNobodyEverHeldTheLock) {
 TEST_F(LockWatchTest, FindsTheRightNameOfTheScope) {
   auto says = [&](std::vector<std::string> keys) {
     first_.state().With([&](FakeEtcd::State& s) { s.holder.clear(), s.others = std::move(keys); });
-    LockWatch watch(Options(), [](const DcsLook&) {});
+    LockWatch watch(Options(), std::nullopt, [](const DcsLook&) {});
     return std::string(watch.Look(Deadline::In(2s)).status.message());
   };
   EXPECT_THAT(says({"/service/sentinel/config", "/service/sentinel/leader"}), HasSubstr("/leader': name the cluster sentinel, like Patroni's scope, or set etcd: {scope: sentinel}"));
@@ -190,7 +190,7 @@ TEST_F(LockWatchTest, ADamagedLineStartsOver) {
 TEST_F(LockWatchTest, NobodyThereIsAnError) {
   EtcdOptions options = Options();
   options.endpoints = {"http://127.0.0.1:" + std::to_string(Listen("127.0.0.1", 0, 1).port)};
-  LockWatch alone(options, [](DcsLook) { ADD_FAILURE(); });
+  LockWatch alone(options, std::nullopt, [](DcsLook) { ADD_FAILURE(); });
   Next next = alone.Look(Deadline::In(2s));
   EXPECT_TRUE(absl::IsUnavailable(next.status)) << next.status;
   EXPECT_THAT(std::string(next.status.message()), HasSubstr("refused"));

@@ -118,6 +118,18 @@ TEST(PollInterval, APollOfASingleServerCountsUntilTheNextOnesAreOverdue) {
   EXPECT_EQ(up(4), std::nullopt);
 }
 
+TEST(PollInterval, APollOfADistantServerCountsThroughANewLogin) {
+  Server server;
+  SqlLook distant = Primary(1000);
+  distant.is_distant = true;
+  server.Run(1, distant);
+  const auto up = [&](double later) {
+    return ReadPage(PageOf(server.set, server.at + later)).Get("ha_service_up", {{"service", "postgres"}});
+  };
+  EXPECT_EQ(up(7), 1);
+  EXPECT_EQ(up(9), std::nullopt);
+}
+
 TEST(PollInterval, TheBoundsOfAnOutageCoverTheSecondWithoutAPoll) {
   Server server;
   server.Run(3, Failed(Answer::kRefused));

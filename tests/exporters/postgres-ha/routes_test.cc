@@ -275,4 +275,17 @@ TEST(Routes, NothingStaleIsShownAndNothingOfRoutesThatAreGone) {
   EXPECT_EQ(watch.Page(1), "");
 }
 
+// Ten logins of 2.5 s and HAProxy's checks would exceed the 30 s after which the write port pages.
+TEST(Routes, SlowLoginsEndAnOutageWithinSeconds) {
+  Watch watch;
+  SqlLook refused;
+  refused.answer = Answer::kRefused;
+  watch.See(0, 2.4, kRw, true, Primary(1000));
+  for (const double at : {5, 6, 7}) watch.See(at, 0.3, kRw, true, refused);
+  for (const double at : {10.0, 12.5, 15.0}) watch.See(at, 2.4, kRw, true, Primary(1000));
+  EXPECT_TRUE(watch.service(kRw).open_outage());
+  watch.See(17.5, 2.4, kRw, true, Primary(1000));
+  EXPECT_FALSE(watch.service(kRw).open_outage());
+}
+
 }  // namespace routes_test

@@ -245,7 +245,8 @@ TEST(PostgresReport, FrozenStandbyIsAWarning) {
   const Report frozen = After(Primary(1000), Failed(Answer::kTimeout));
   EXPECT_EQ(frozen.now.grade, Grade::kWarn);
   EXPECT_EQ(RowOf(frozen.now, "Why"), "No standby is ready to be promoted.");
-  EXPECT_THAT(frozen.now.rows, testing::Contains(testing::Pair("Why", "pg2: does not respond in time.")));
+  EXPECT_THAT(frozen.now.rows,
+              testing::Contains(testing::Pair("Why", "pg2: does not respond in time (see query_timeout).")));
   EXPECT_TRUE(frozen.tables[0].rows[1][1].bad);
 }
 

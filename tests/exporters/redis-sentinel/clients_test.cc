@@ -588,7 +588,7 @@ TEST_F(KnownCauses, EachOutageKeepsOnlyItsOwnCause) {
   const auto& outages = service().outages();
   ASSERT_EQ(outages.size(), 2u);
   EXPECT_NE(outages[0].cause.find("maxclients"), std::string::npos);
-  EXPECT_EQ(outages[1].cause, k1 + ": it does not respond");
+  EXPECT_EQ(outages[1].cause, k1 + ": it does not respond (see query_timeout)");
 }
 
 TEST_F(KnownCauses, TheMastersCountersExplainADisconnectedReplica) {

@@ -43,7 +43,7 @@ TEST(RedisConfig, WithoutAFileIsTheLocalSentinel) {
   EXPECT_TRUE(o.sentinel.password.empty());
   EXPECT_FALSE(o.sentinel.stream.tls);
   EXPECT_EQ(o.look_interval, 1s);
-  EXPECT_EQ(o.look_deadline, 500ms);
+  EXPECT_EQ(o.query_timeout, QueryTimeout{.limit = 500ms});
   EXPECT_EQ(o.forget_after, 10min);
   EXPECT_EQ(o.forget_last_replica_after, 24h);
   EXPECT_EQ(o.rto_objective_seconds, 10);
@@ -108,8 +108,8 @@ TEST(RedisConfig, EveryKeyCounts) {
   EXPECT_EQ(o.objectives.failover_test_seconds, 30 * 86400);
   EXPECT_EQ(o.objectives.memory_ratio, 0.8);
   EXPECT_EQ(o.objectives.clients_ratio, 0.5);
-  EXPECT_EQ(o.look_deadline, 2s);
-  EXPECT_EQ(all->at(1).look_deadline, 500ms);
+  EXPECT_EQ(o.query_timeout, (QueryTimeout{.limit = 2s, .is_configured = true}));
+  EXPECT_EQ(all->at(1).query_timeout.limit, 500ms);
   EXPECT_EQ(all->at(1).sentinels[0].port, 26379);
   for (auto& each : *all) {
     EXPECT_EQ(each.look_interval, 500ms);

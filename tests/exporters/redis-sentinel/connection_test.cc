@@ -3,11 +3,13 @@
 #include <sys/resource.h>
 
 #include <fstream>
+#include <future>
 
 #include <gtest/gtest.h>
 
 #include "tests/exporters/redis-sentinel/fake_redis.h"
 #include "tests/support/sanitizer.h"
+#include "tests/support/tls_peer.h"
 
 using namespace std::chrono_literals;
 
@@ -298,6 +300,29 @@ TEST(ErrorOf, LivingServersDecline) {
   ExpectStatus(ErrorOf("ERR \x1b[31m" + std::string(1000, 'x')),
                absl::StatusCode::kFailedPrecondition, "ERR ?[31mxxx");
   EXPECT_LT(ErrorOf("ERR " + std::string(1000, 'x')).message().size(), 300u);
+}
+
+// As behind a proxy whose server is far away: TCP is accepted at once, and the handshake takes longer than a poll.
+TEST(Connection, ASlowHandshakeIsContinuedByTheNextPoll) {
+  const Certificate certificate("IP:127.0.0.1");
+  std::promise<void> timed_out;
+  Peer peer([&, released = timed_out.get_future().share()](const Socket& s) {
+    released.wait();
+    TlsSession session(s, certificate);
+    session.Answer(":1\r\n");
+    AwaitClose(s);
+  });
+  RedisConnectionOptions options = WithTimeout(To(peer), {.limit = 200ms});
+  options.stream.tls.emplace().ca_file = certificate.cert_file();
+  RedisConnection connection(options);
+  connection.patience().NoteResponse(1ms);
+  ExpectStatus(connection.Poll(kInfo, Deadline::In(1min)).status(), absl::StatusCode::kDeadlineExceeded, "query_timeout");
+  EXPECT_FALSE(connection.open());
+  timed_out.set_value();
+  bool responded = false;
+  for (int polls = 0; polls < 20 && !responded; ++polls) responded = connection.Poll(kInfo, Deadline::In(1min)).ok();
+  EXPECT_TRUE(responded);
+  EXPECT_EQ(peer.connections(), 1);
 }
 
 }  // namespace connection_test

@@ -278,4 +278,15 @@ TEST(Nodes, WhoDeniesIsNotUp) {
   EXPECT_TRUE(std::isnan(ValueOf(d, 9, node))) << "not looked at any more";
 }
 
+TEST(Nodes, ThePollOfADistantNodeCountsThroughANewConnection) {
+  Deployment d(OneDeployment());
+  Step(d, AllSentinels(0, k1));
+  RedisEvidence poll = NodeEvidence(2, 2.3, k1, MasterInfo());
+  std::get<NodeLook>(poll.seen).is_distant = true;
+  Step(d, {poll});
+  const std::string up = "redis_sentinel_node_up{master_name=\"mymaster\",node=\"" + k1 + "\"}";
+  EXPECT_EQ(ValueOf(d, 10, up), 1);
+  EXPECT_TRUE(std::isnan(ValueOf(d, 11, up)));
+}
+
 }  // namespace deployment_test

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 namespace hurried_eye_test {
 
-constexpr Duration kPatience = 200ms;
+constexpr QueryTimeout kPatience{.limit = 200ms, .is_configured = true};
 
 // A server that takes connections and never answers, as one beyond a slow link.
 class Hurried : public testing::Test {
@@ -69,7 +69,7 @@ TEST(BusyBoard, TakesNothingFromTheTimeThatANodeHasToRespond) {
     AwaitClose(s);
   });
   auto board = std::make_shared<BusyBoard>();
-  NodeEye eye(board, k1, {.stream = {"127.0.0.1", node.port(), {}}, .user = "", .password = {}}, 1s, 1min);
+  NodeEye eye(board, k1, {.stream = {"127.0.0.1", node.port(), {}}, .user = "", .password = {}}, 1s, {1min});
   EXPECT_EQ(eye.Look(Deadline(board->free)).status, absl::OkStatus());
   EXPECT_GE(board->posted.begin, board->free);
 }

@@ -26,7 +26,7 @@ Page ProbeAfter(const absl::Status& poll, int port, absl::Status& status, const 
   RedisConnectionOptions connection;
   connection.stream = {address.host, port, {}};
   ProbePage page;
-  status = ServerProber(board, ToText(address), connection, poll_timeout, keys).Probe(Deadline::In(30s), page);
+  status = ServerProber(board, ToText(address), connection, {poll_timeout}, keys).Probe(Deadline::In(30s), page);
   return ReadPage(page.Render());
 }
 
@@ -108,7 +108,7 @@ TEST(ServerProber, AsksASentinelOnlyAboutTheWatchedMastersOfItsLastPoll) {
   const auto probe_after = [&](const SentinelLook& poll) {
     board->Post({{"sentinel", Clock::now(), Clock::now()}, poll});
     ProbePage page;
-    return ServerProber(board, ToText(address), connection, 10s).Probe(Deadline::In(30s), page);
+    return ServerProber(board, ToText(address), connection, {10s}).Probe(Deadline::In(30s), page);
   };
   const absl::Status timeout = absl::DeadlineExceededError("the poll timed out");
   EXPECT_EQ(probe_after({ToText(address), timeout, std::nullopt, {}}).message(), timeout.message());
@@ -124,7 +124,7 @@ Page ProbeAsDropIn(int port) {
   board->Post({{"redis", Clock::now(), Clock::now()}, NodeLook{"node", absl::DeadlineExceededError("slow"), {}}});
   RedisConnectionOptions connection;
   connection.stream = {"127.0.0.1", port, {}};
-  ServerProber prober(board, "node", connection, 1ns, {}, 30s);
+  ServerProber prober(board, "node", connection, {1ns}, {}, 30s);
   ProbePage first, second;
   prober.Probe(Deadline::In(30s), first).IgnoreError();
   EXPECT_EQ(prober.Probe(Deadline::In(30s), second), absl::OkStatus());
@@ -158,7 +158,7 @@ TEST(ServerProber, DoesNotWaitForTheVerdict) {
   auto board = std::make_shared<DeploymentBoard>(Deployment(DeploymentOptions()), kDeploymentRenderer);
   RedisConnectionOptions connection;
   connection.stream = {"127.0.0.1", node.port(), {}};
-  ServerProber prober(board, "node", connection, 10s);
+  ServerProber prober(board, "node", connection, {10s});
   ProbePage page;
   std::future<absl::Status> probed;
   board->With([&](const Deployment&) {

@@ -204,7 +204,7 @@ std::shared_ptr<DeploymentBoard> PolledAt(const Peer& server) {
   auto board = std::make_shared<DeploymentBoard>(DropInAt(name).deployment, kDeploymentRenderer);
   RedisConnectionOptions connection;
   connection.stream = {"127.0.0.1", server.port(), {}};
-  NodeEye eye(board, name, connection, 1s, 30s, /*read_settings=*/false, /*has_sentinels=*/false,
+  NodeEye eye(board, name, connection, 1s, {30s}, /*read_settings=*/false, /*has_sentinels=*/false,
               /*counts_flushes=*/false, /*is_drop_in=*/true);
   EXPECT_EQ(eye.Look(Deadline::In(30s)).status, absl::OkStatus());
   return board;

@@ -243,6 +243,16 @@ TEST(Writability, FailingCanaryOverridesInfo) {
   }
 }
 
+TEST(Writability, BlockedWritesAreNoticedAtADistance) {
+  Replay r;
+  r.Step(AllSentinels(0, k1));
+  for (double t = 1; t < 10; ++t) {
+    r.Step(NodeEvidence(t, t + 0.3, k1, MasterInfo()));
+    r.Step(Wrote(t + 0.5, t < 3 ? absl::OkStatus() : kHangs));
+  }
+  EXPECT_EQ(r.Value("ha_service_up"), 0);
+}
+
 // Writes are blocked from 8.6 to 14.6 s, while INFO is still answered.
 TEST(Writability, BoundsHoldIfOnlyTheCanaryFails) {
   Course c;
