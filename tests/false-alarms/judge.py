@@ -14,6 +14,7 @@ class Expected:
     pages: str = ""  # The P0 and P1 alerts that must be active at the end.
     warns: str = ""  # Alerts of lower priority that must be active at the end.
     may_page: str = ""  # Further P0 and P1 alerts that are tolerated. If `up` is 0, all of them are.
+    paged_once: str = ""  # The only page that was sent, for an outage that has ended.
     quiet: str = ""  # Alerts of lower priority that must not be active at the end.
     cause: str = ""  # Values of the label `cause` that ha_cause_info must have.
     says: str = ""  # Text that the annotations of an expected alert must contain.
@@ -92,6 +93,9 @@ class Seen:
     data_has_vanished: bool = False
     disturbances: set[str] = field(default_factory=set)  # What contradicts Expected.is_steady.
     failed_polls: int = 0
+    page_count: int = 0  # How often one of `paged` began to fire.
+    own_faults: set[str] = field(default_factory=set)  # What the set-up itself has found.
+    notes: list[str] = field(default_factory=list)
     report_without_patroni: str = ""  # The whole report, if it is on PostgreSQL without Patroni.
 
 
@@ -122,7 +126,9 @@ def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]
         found.append(f"UP IS {seen.up}")
     if expected.up != 0:
         urgent = seen.paged | {alert.name for alert in seen.alerts if alert.pages}
-        found += ["FALSE: " + name for name in sorted(urgent - needed - set(expected.may_page.split()))]
+        found += ["FALSE: " + name for name in sorted(urgent - needed - {*expected.may_page.split(), expected.paged_once})]
+    if expected.paged_once and (seen.paged, seen.page_count) != ({expected.paged_once}, 1):
+        found.append(f"{seen.page_count} PAGES: {' '.join(sorted(seen.paged))}")
     found += ["FALSE: " + name for name in sorted(set(expected.quiet.split()) & {alert.name for alert in seen.alerts})]
     found += ["NO CAUSE: " + cause for cause in sorted(set(expected.cause.split()) - seen.causes)]
     names = needed | set(expected.warns.split())
@@ -132,4 +138,4 @@ def faults(expected: Expected, seen: Seen, must_fire: bool = False) -> list[str]
         found.append("THE CLIENT IS SERVED" if seen.served else "THE CLIENT FAILS: " + seen.client_error)
     if expected.is_steady:
         found += sorted(seen.disturbances)
-    return found + harm_of_advice(set(expected.follows.split()), seen.obedience)
+    return found + sorted(seen.own_faults) + harm_of_advice(set(expected.follows.split()), seen.obedience)

@@ -1,6 +1,8 @@
 """Plays one set-up in a network of its own: servers, an exporter, a Prometheus with the rules, a client, and a fault."""
+import collections
 import functools
 import importlib
+import itertools
 import json
 import pathlib
 import re
@@ -29,6 +31,7 @@ SERVICES = {"postgres-ha": {"service": "postgres"}, "redis-sentinel": {"service"
 CLIENT_WINDOW_SECONDS = 10
 DOWNTIME_WINDOW_SECONDS = 600
 SHORTEST_OUTAGE_SECONDS = 1  # A shorter pause of the client may be its own.
+EVALUATION_SECONDS = 15
 QUICK_HOLD_SECONDS = 20  # It spans an evaluation of the rules.
 LONGEST_FOR_SECONDS = 1800
 TICKET_DELAY_SECONDS = 45  # Tickets are evaluated up to so much later than pages.
@@ -79,6 +82,8 @@ class Scene:
         if distance:
             network.add_link(Distance())
         self.disturbances: set[str] = set()
+        self.faults: set[str] = set()  # The set-up itself may find what is wrong, and add figures to its row.
+        self.notes: list[str] = []
         self.restarted: Optional[Exporter] = None  # Prometheus scrapes neither this exporter nor the newcomer.
         self.newcomer: Optional[Exporter] = None
         self.network = network
@@ -173,12 +178,20 @@ class Scene:
                             is_ending="keepFiringSince" in each)
                 for each in self.prometheus.alerts()]
 
+    def pages_so_far(self) -> collections.Counter[str]:
+        """Counts how often each P0 and P1 alert has begun to fire."""
+        counts: collections.Counter[str] = collections.Counter()
+        for series in self.prometheus.query('ALERTS{alertstate="firing",priority=~"P0|P1"}[2h]'):
+            pauses = (later - earlier for (earlier, _), (later, _) in itertools.pairwise(series["values"]))
+            counts[series["metric"]["alertname"]] += 1 + sum(pause > 1.5 * EVALUATION_SECONDS for pause in pauses)
+        return counts
+
     def see(self) -> judge.Seen:
         page = self.exporter.scrape()
         states = [value for _, value in page.all("ha_service_up", **SERVICES[self.exporter.kind])]
-        paged = self.prometheus.query('last_over_time(ALERTS{alertstate="firing",priority=~"P0|P1"}[2h])')
-        seen = judge.Seen(self.alerts(), {series["metric"]["alertname"] for series in paged},
-                          {labels["cause"] for labels, _ in page.all("ha_cause_info")}, min(states, default=None))
+        pages = self.pages_so_far()
+        seen = judge.Seen(self.alerts(), set(pages), {labels["cause"] for labels, _ in page.all("ha_cause_info")},
+                          min(states, default=None), page_count=pages.total(), own_faults=self.faults, notes=self.notes)
         seen.status = status_of(self.exporter)
         reports = reports_of(self.exporter)
         seen.would_survive = all(report["next"]["survival"] in ("yes", "not_judged") for report in reports)
