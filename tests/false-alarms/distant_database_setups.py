@@ -3,7 +3,7 @@ import json
 from typing import Any, Optional, Sequence
 
 from rig.certificates import Authority
-from rig.distance import FAR
+from rig.distance import FAR, Distance
 from rig.exporter import Exporter
 from rig.machines import Machine
 from rig.patroni import SCOPE, WRITE_PORT, Cluster
@@ -47,7 +47,7 @@ def relay_on(machine: Machine, port: int, server: str) -> None:
 
 def postgres_with_tls(scene: Scene, name: str, follows: Optional[Postgres] = None, **settings: str) -> Postgres:
     machine = scene.machine(name, "postgres")
-    return Postgres(machine, tls_settings(Authority(scene.observer).issue(machine)) | settings, follows, SCRAM)
+    return Postgres(machine, tls_settings(Authority(scene.observer, name).issue(machine)) | settings, follows, SCRAM)
 
 
 @setup(distance=FAR, is_steady=True)
@@ -112,21 +112,46 @@ def distant_patroni_cluster(scene: Scene) -> None:
     watch(scene, "postgres-ha", postgres_config(entry, anchors=[cluster.proxies[0].address + ":7000"]))
 
 
-@setup(distance=FAR, is_steady=True)
-def distant_redis_alone(scene: Scene) -> None:
-    """One Redis with TLS, watched directly, through a proxy beside the exporter, and by a drop-in."""
+def start_cache(scene: Scene) -> Authority:
+    """Starts a Redis with TLS on the machine "cache", and a near "proxy" for it."""
     authority, machine = Authority(scene.observer), scene.machine("cache")
     add_redis(machine, *listening_lines(NODE_PORT, authority.issue(machine, ["cache", "proxy"])), f"requirepass {PASSWORD}",
               "maxmemory 100mb", "maxmemory-policy allkeys-lru", 'save ""')
     relay_on(scene.network.machine("proxy", is_near=True), NODE_PORT, f"cache:{NODE_PORT}")
+    return authority
 
-    def config(host: str) -> dict[str, Any]:
-        return {"deployments": [{"name": host, "servers": ["rediss://" + host], "persistence": "none",
-                                 "redis_auth": {"password": PASSWORD}, "redis_tls": {"ca_file": authority.file}}]}
 
+def cache_config(host: str, authority: Authority, **keys: str) -> dict[str, Any]:
+    return {"deployments": [{"name": host, "servers": ["rediss://" + host], "persistence": "none",
+                             "redis_auth": {"password": PASSWORD}, "redis_tls": {"ca_file": authority.file}, **keys}]}
+
+
+@setup(distance=FAR, is_steady=True)
+def distant_redis_alone(scene: Scene) -> None:
+    """One Redis with TLS, watched directly, through a proxy beside the exporter, and by a drop-in."""
+    authority = start_cache(scene)
     drop_in = further(scene, "redis-sentinel", REDIS_ADDR="rediss://cache:6379", REDIS_PASSWORD=PASSWORD,
                       REDIS_EXPORTER_TLS_CA_CERT_FILE=authority.file)
-    watch(scene, "redis-sentinel", config("cache"), [further(scene, "redis-sentinel", config("proxy")), drop_in])
+    relayed = further(scene, "redis-sentinel", cache_config("proxy", authority))
+    watch(scene, "redis-sentinel", cache_config("cache", authority), [relayed, drop_in])
+
+
+@setup(distance=FAR, pages="RedisNoMaster", says="query_timeout", up=0)
+def distant_redis_beyond_its_timeout(scene: Scene) -> None:
+    """The configured query_timeout is shorter than the round trip, and the page names that key."""
+    scene.watch("redis-sentinel", cache_config("cache", start_cache(scene), query_timeout="200ms"), healthy=False)
+
+
+@setup(distance=Distance(), up=1)
+def distant_after_a_reroute(scene: Scene) -> None:
+    """Redis and PostgreSQL were on the LAN, and lose their sessions when they become distant."""
+    authority, server = start_cache(scene), postgres_with_tls(scene, "db1")
+    postgres = further(scene, "postgres-ha", postgres_config(members_entry(server)))
+    direct = further(scene, "redis-sentinel", cache_config("cache", authority))
+    scene.watch("redis-sentinel", cache_config("proxy", authority), beside=[postgres, direct])
+    scene.network.link.set(FAR)
+    scene["cache"].restart("redis")
+    server.host.restart("postgres")
 
 
 def watch_sentinels(scene: Scene, settings: Settings) -> None:

@@ -5,14 +5,14 @@ import time
 from contextlib import closing
 from typing import Any, Sequence
 
-from distant_database_setups import postgres_with_tls, start_patroni
+from distant_database_setups import SCRAM, postgres_with_tls, start_patroni
 from measured_outage import await_end, compare_outage
 from rig.certificates import Authority
 from rig.client import Attempt, Client
 from rig.distance import FAR
 from rig.machines import Machine
 from rig.patroni import WRITE_PORT
-from rig.postgres import members_entry, postgres_config, sql
+from rig.postgres import Postgres, members_entry, postgres_config, sql, tls_settings
 from rig.redis import NAME, SENTINEL_PORT, RedisDeployment, Settings, connect
 from rig.waiting import until
 from scene import Scene, setup
@@ -60,9 +60,9 @@ def distant_failover_patroni(scene: Scene) -> None:
     until("the former leader streams", cluster.is_complete)
 
 
-@setup(seconds=45, distance=FAR, paged_once="PostgresPromoteByHand", up=1)
+@setup(seconds=45, distance=FAR, paged_once="PostgresNoLeader", up=1)
 def distant_failover_manual_postgres(scene: Scene) -> None:
-    """The leader loses power, and the operator promotes its standby after the page."""
+    """The leader loses power, and the operator promotes its standby after the page, and clones a new one."""
     leader = postgres_with_tls(scene, "db1")
     standby = postgres_with_tls(scene, "db2", follows=leader)
     scene.watch("postgres-ha", postgres_config(members_entry(leader, standby)))
@@ -70,10 +70,14 @@ def distant_failover_manual_postgres(scene: Scene) -> None:
     scene.await_scrapes(3)
     since = time.monotonic()
     scene["db1"].lose_power()
-    await_page(scene, "PostgresPromoteByHand")
+    await_page(scene, "PostgresNoLeader")
     standby.sql("select pg_promote()")
     await_end(scene, service="postgres")
     compare_outage(scene, attempts_of(direct), since, service="postgres")
+    scene["db1"].services.clear()
+    scene["db1"].boot()
+    scene["db1"].run("rm", "-r", "data")
+    Postgres(scene["db1"], tls_settings(Authority(scene.observer, "db1").issue(scene["db1"])), standby, SCRAM)
 
 
 def fail_redis_over(scene: Scene, down_after_seconds: float) -> None:
