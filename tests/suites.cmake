@@ -90,6 +90,7 @@ checks(sentinelctl_commands programs COMMAND ${tests}/exporters/sentinelctl/comm
 checks(coverage_gaps programs COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR})
 checks(coverage_gaps_servers servers tests/common/coverage_test exporters/postgres-ha/coverage.cc
   exporters/redis-sentinel/coverage.cc COMMAND ${tests}/common/coverage_test ${PROJECT_BINARY_DIR} --servers)
+checks(moved lab COMMAND ${tests}/common/moved_test ${PROJECT_BINARY_DIR} PROPERTIES COST 200 PROCESSORS ${lab_slots})
 checks(understood programs COMMAND ${tests}/common/understood_test ${PROJECT_BINARY_DIR})
 checks(secrets programs COMMAND ${tests}/common/secrets_test ${PROJECT_BINARY_DIR})
 checks(month_reports exporters/sentinelctl tests/month COMMAND ${tests}/month/reports ${PROJECT_BINARY_DIR})

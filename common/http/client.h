@@ -77,7 +77,7 @@ struct HttpOptions {
   bool operator==(const HttpOptions&) const = default;
 };
 
-// GET, HEAD, POST, DELETE by one client for one server; keeps its connection where the server allows it.
+// GET, HEAD, POST, DELETE by one client for one server; keeps its connection for 45 s where the server allows it.
 // If the server has closed that connection meanwhile, the request is sent again over a new one.
 // Not for two threads at once. Only http and https, TLS 1.2 and later, paths as they are written, no redirects, no
 // proxy from the environment, names by Resolve(). One certificate store is shared by all clients

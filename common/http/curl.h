@@ -83,7 +83,7 @@ struct HttpHandle {
   TlsHandshake handshake;                  // of the connection
   std::string tls_server;                  // under which its certificate is noted; empty: it is not
   bool certificate_noted = false;          // that of `handshake`
-  Instant made = Clock::now();
+  Instant connected_at = Clock::now();
   bool is_stale = false;                   // see MetStaleConnection()
   std::unique_ptr<HttpTransfer> transfer;  // under way, or not answered yet
 

@@ -51,6 +51,7 @@ curl_socket_t OnSocket(void* user, curlsocktype, curl_sockaddr* address) {
   int fd = socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   if (fd < 0 && handle.transfer) handle.transfer->socket_error = errno;
   if (fd < 0) return CURL_SOCKET_BAD;
+  handle.connected_at = Clock::now();
   handle.sockets.push_back({fd, InodeOf(fd)});
   return fd;
 }

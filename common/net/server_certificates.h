@@ -8,9 +8,6 @@
 // The certificates of all TLS servers that this process connects to, for one warning before any of them expires. Stream
 // and HttpClient note their handshakes by themselves. All functions are thread-safe.
 
-// Only a new connection shows a renewed certificate, so a client of a TLS server opens one at least this often.
-inline constexpr Duration kCertificateRefreshInterval = std::chrono::hours(1);
-
 // Of the certificate that expires first among those that a verifying client needs.
 struct CertificateExpiry {
   double unix_seconds = 0;

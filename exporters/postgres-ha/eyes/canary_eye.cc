@@ -61,8 +61,10 @@ Instant CanaryEye::NextLogin() const {
     const bool owes_heartbeat =
         heartbeat_interval_ > 0s && !beating_ && member != d.members().all().end() && member->second.Writable();
     const Duration interval = holds_up_pooler || owes_heartbeat ? std::min(interval_, kLongestHoldUp) : interval_;
+    const bool may_have_moved =
+        member != d.members().all().end() && session_.MoveFrom(member->second.server.start_unix_seconds) == Move::kPossible;
     const LoginPace::Request request{.check = LoginPace::Check::kCanary, .member = member_, .last = begun_,
-                                     .interval = interval, .has_failed = refused_};
+                                     .interval = interval, .has_failed = refused_ || may_have_moved};
     return d.logins().NextLogin(request, Clock::now());
   });
 }

@@ -94,6 +94,9 @@ class Connection {
   int fd() const;                   // of the open or pending session, -1 without one
   int sessions() const { return sessions_; }  // opened so far
   bool open() const;
+  std::string Where() const;  // host:port, as it is configured
+  // Whether the name no longer has the address that the open session has dialled.
+  bool HasLeftItsName() const;
   const Patience& patience() const { return patience_; }
   const std::string& host() const { return options_.host; }
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way
@@ -124,7 +127,6 @@ class Connection {
   absl::Status Lost(const std::string& what);
   absl::Status Silent(const std::string& what);
   void NoteResponse();
-  std::string Where() const;
 
   ConnectionOptions options_;
   const Patience patience_;

@@ -98,7 +98,10 @@ const Statement* ShortWatchFor(const Row& row, const SqlLook& look) {
   return nears_wraparound || !look.synchronous_standby_names.empty() ? nullptr : &kWatchPrimary;
 }
 
-constexpr Statement kRole = {"role", "select pg_catalog.pg_is_in_recovery()"};
+constexpr Statement kRole = {"role", "select pg_catalog.pg_is_in_recovery(), extract(epoch from pg_postmaster_start_time())"};
+
+// The start of the postmaster tells the servers behind one address apart.
+std::string ProcessOf(double start_unix_seconds) { return start_unix_seconds > 0 ? std::to_string(start_unix_seconds) : ""; }
 
 // A commit that waits for a synchronous standby keeps its session even after the client has disconnected.
 constexpr Statement kEndHeartbeats = {
@@ -138,10 +141,17 @@ void Session::Identify(const Row& row) {
   client_address_ = row[4].value_or("");
   identified_ = connection_.sessions();
   identified_at_ = asked_at_;
+  NoteNewSession(connection_.Where(), ProcessOf(start_unix_seconds_));
+}
+
+Move Session::MoveFrom(double start_unix_seconds) const {
+  return MoveAwayFrom(connection_.Where(), ProcessOf(start_unix_seconds));
 }
 
 absl::Status Session::Resume(const Deadline& deadline) {
   asked_at_ = Clock::now();
+  if (identified_ == connection_.sessions() && connection_.open() && MoveFrom(start_unix_seconds_) == Move::kCertain)
+    connection_.Close();
   if (connection_.open()) {
     auto listened = connection_.Listen();
     if (!listened.ok()) return listened;
@@ -157,9 +167,10 @@ absl::StatusOr<Session::Responses> Session::AskRole(std::vector<std::vector<Stat
   groups.insert(groups.begin(), {kRole});
   auto results = connection_.Run(groups, deadline);
   if (!results.ok()) return results;
-  const auto row = OneRow(results->at(0), 1);
+  const auto row = OneRow(results->at(0), 2);
   if (!row.ok()) return row.status();
   look.in_recovery = row->at(0) == "t";
+  NoteNewSession(connection_.Where(), ProcessOf(ToNumber(row->at(1)).value_or(0)));
   results->erase(results->begin());
   return results;
 }

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "common/net/moved_servers.h"
 #include "exporters/postgres-ha/evidence.h"
 #include "exporters/postgres-ha/eyes/clock_offset.h"
 #include "exporters/postgres-ha/eyes/connection.h"
@@ -33,6 +34,8 @@ class Session {
       const std::vector<std::vector<Statement>>& more, const Deadline& deadline, SqlLook& look);
   // For a session that is kept, after `look` has been posted: ends or renews it if an operator may be waiting for it.
   void GiveWay(const SqlLook& look, const Deadline& deadline);
+  // Whether new sessions to this address no longer reach the server that started then. A kept session follows them.
+  Move MoveFrom(double start_unix_seconds) const;
   Instant asks_again() const { return std::max(connection_.asks_again(), not_before_); }  // who refused us
   Connection& connection() { return connection_; }
   const Connection& connection() const { return connection_; }

@@ -17,11 +17,14 @@ absl::StatusOr<Results> RunOnce(RedisConnection& connection, const Batch& batch,
   return results;
 }
 
-absl::Status StatusOfOneRun(RedisConnection& connection, const Batch& batch, const Deadline& deadline) {
-  const auto results = RunOnce(connection, batch, deadline);
+absl::Status StatusOfRun(const RedisConnection& connection, const absl::StatusOr<Results>& results) {
   if (!results.ok()) return results.status();
   const absl::Status error = FirstError(*results);
   return error.ok() ? error : Named(connection.name(), error);
+}
+
+absl::Status StatusOfOneRun(RedisConnection& connection, const Batch& batch, const Deadline& deadline) {
+  return StatusOfRun(connection, RunOnce(connection, batch, deadline));
 }
 
 RedisConnectionOptions AsApplication(const RedisConnectionOptions& server, const ApplicationOptions& application) {
@@ -71,7 +74,9 @@ NewClientEye::NewClientEye(std::shared_ptr<DeploymentBoard> board, std::string s
 std::optional<absl::Status> NewClientEye::Connect(const Deadline& deadline) {
   if (!board_->LastPollOf(server_).responded()) return {};
   const Instant begin = Clock::now();
-  const absl::Status status = StatusOfOneRun(connection_, {{"INFO", "clients"}}, deadline);
+  const auto results = RunOnce(connection_, {{"INFO", "server"}}, deadline);
+  const absl::Status status = StatusOfRun(connection_, results);
+  if (status.ok()) connection_.Identify(TakeInfo(results->front()).value_or(Info()).run_id);
   board_->Post({{"new client " + server_, begin, Clock::now()}, NewClientLook{server_, status}});
   return status;
 }

@@ -5,7 +5,9 @@
 #include <sys/ioctl.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "common/net/moved_servers.h"
 #include "common/net/net.h"
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
@@ -40,7 +42,8 @@ absl::Status FirstError(const Results& results) {
 
 RedisConnection::RedisConnection(RedisConnectionOptions options)
     : options_(WithoutTlsOnSockets(std::move(options))),
-      patience_(ToText({host(), options_.stream.port}), options_.timeout),
+      address_(ToText({host(), options_.stream.port})),
+      patience_(address_, options_.timeout),
       stream_(options_.stream),
       reader_(options_.max_reply_bytes) {}
 
@@ -81,6 +84,7 @@ absl::Status RedisConnection::Open(const Deadline& deadline) {
   auth_unsent_ = !password_.empty();
   auth_unanswered_ = false;
   late_replies_ = 0;
+  run_id_ = LastServerAt(address_);
   ++sessions_;
   return absl::OkStatus();
 }
@@ -91,6 +95,17 @@ absl::Status RedisConnection::DiscardLateReplies(const Deadline& deadline) {
     reader_.BeginBatch();
   }
   return absl::OkStatus();
+}
+
+void RedisConnection::Identify(const std::string& run_id) {
+  if (std::exchange(identified_session_, sessions_) != sessions_) NoteNewSession(address_, run_id);
+  run_id_ = run_id;
+}
+
+void RedisConnection::CloseIfMoved() {
+  if (!open()) return;
+  if (run_id_.empty()) run_id_ = LastServerAt(address_);
+  if (MoveAwayFrom(address_, run_id_) == Move::kCertain) Close();
 }
 
 void RedisConnection::CloseIfEnded() {
@@ -189,6 +204,7 @@ absl::StatusOr<Results> RedisConnection::RunKeepingSession(const Batch& batch, c
 
 absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Deadline& poll) {
   CloseIfEnded();
+  CloseIfMoved();
   const bool is_new = !open();
   if (!is_waiting()) caught_up_ = Clock::now();
   if (auto opened = Open(poll); !opened.ok()) return opened;

@@ -59,6 +59,10 @@ class RedisConnection {
   absl::StatusOr<Reply> Receive(const Deadline& deadline);
   void BeginBatch() { reader_.BeginBatch(); }
 
+  // Records the run ID that this session has reported, see net/moved_servers.h. A session that never does is taken to
+  // have reached the same server as the last one before it that did.
+  void Identify(const std::string& run_id);
+  void CloseIfMoved();
   const Patience& patience() const { return patience_; }
 
   void Close() { stream_.Close(); }
@@ -85,12 +89,14 @@ class RedisConnection {
   absl::Status Refused(absl::Status status);  // ends the session, for a while if it is a refusal
 
   const RedisConnectionOptions options_;
+  const std::string address_;
   const Patience patience_;
   Stream stream_;
   bool is_handshaking_ = false;
   RespReader reader_;
   int sessions_ = 0;
-  std::string password_;  // of this session
+  std::string password_, run_id_;  // of this session
+  int identified_session_ = 0;
   bool auth_unsent_ = false, auth_unanswered_ = false;
   bool names_default_user_ = false;  // AUTH then causes no error on a server without a password.
   std::size_t late_replies_ = 0;

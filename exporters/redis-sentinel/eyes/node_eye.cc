@@ -34,6 +34,7 @@ absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
 }
 
 void NodeEye::Recognise(const Info& info) {
+  connection_.Identify(info.run_id);
   if (info.run_id.empty() || info.run_id == run_id_) return;
   restarts_ += !run_id_.empty();
   run_id_ = info.run_id;

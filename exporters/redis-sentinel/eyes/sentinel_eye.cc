@@ -151,6 +151,7 @@ SentinelLook SentinelEye::Query(const Deadline& deadline) {
     failed.is_node = TakeInfo(results->front()).value_or(Info()).role.has_value();
     return failed;
   }
+  connection_.Identify(look->info->run_id);
   look->status = failed.status;
   look->unwatched = unwatched;
   look->monitored = std::move(monitored);

@@ -15,6 +15,7 @@ absl::Status Subscription::Lost(absl::Status status) {
 }
 
 absl::Status Subscription::Open(const Deadline& deadline) {
+  connection_.CloseIfMoved();
   if (open()) return absl::OkStatus();
   Close();
   lost_ = absl::OkStatus();

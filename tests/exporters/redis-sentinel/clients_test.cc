@@ -244,7 +244,7 @@ TEST_F(Clients, ACertificateThatOnlyTheExporterDistrustsIsNoFailureOfTheApplicat
 
 TEST(NewClient, ConnectsOnlyWhileTheServerRespondsToPolls) {
   Peer server([](const Socket& s) {
-    if (HeardCommand(s, {"INFO", "clients"})) Say(s, Bulk("connected_clients:1\r\n"));
+    if (HeardCommand(s, {"INFO", "server"})) Say(s, Bulk("connected_clients:1\r\n"));
   });
   RedisConnectionOptions options;
   options.stream = {"127.0.0.1", server.port(), {}};
