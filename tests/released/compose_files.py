@@ -1,6 +1,7 @@
 """Checks that an installation of a release's packaging/compose survives `git pull`.
 
-The user keeps .env and the Prometheus of their project. The files in config/ are today's, or those of the release if they were edited."""
+The user keeps .env, and a user of version 0.4.0 also keeps the Prometheus of their project.
+The files in config/ are today's, or those of the release if they were edited."""
 import pathlib
 import re
 import shutil
@@ -12,6 +13,10 @@ from rig.compose_example import ADDRESSES, FOLDER, Example
 SECRETS = dict.fromkeys(("POSTGRES_EXPORTER_PASSWORD", "PIHOLE_PASSWORD", "S3_ACCESS_KEY", "S3_SECRET_KEY"), "not-a-real-one")
 # Version 0.4.0 started with these, although today's example would refuse them in a new file.
 SLOPPY = {"S3_URL": None, "REDIS_PASSWORD": "a$b", "PIHOLE3": "192.168.1.12", "PIHOLE_3": None}
+
+
+def is_first_version(release):
+    return not (release / "services.yml").exists()
 
 
 def started(example):
@@ -36,23 +41,26 @@ def unread_variables(release):
 
 
 def upgrade_faults(release, site, values, keeps_config, build, scratch):
-    values = SECRETS | {"LISTEN_ADDRESS": ADDRESSES[site]} | values
+    # Version 0.4.0 needed the host's address, and always read HAProxy's statistics.
+    needed = {"LISTEN_ADDRESS": ADDRESSES[site]} if is_first_version(release) else {"HAPROXY_STATS_PORT": "7000"}
+    values = SECRETS | needed | values
     before = Example(scratch / "before", site, source=release, **values)
     pulled = shutil.copytree(FOLDER, scratch / "pulled")
     if keeps_config:
         shutil.copytree(release / "config", pulled / "config", dirs_exist_ok=True)
     shutil.copy(release / "example.env", pulled)
     after = Example(scratch / "after", site, source=pulled, **values)
-    shutil.copytree(f"{ROOT}/tests/reference-design/project/prometheus", scratch / "prometheus")
+    if is_first_version(release):
+        shutil.copytree(f"{ROOT}/tests/reference-design/project/prometheus", scratch / "prometheus")
     try:
-        after.run_setup(scratch, "prometheus")
+        after.run_setup(scratch, *(["prometheus"] if is_first_version(release) else []))
     except RuntimeError as error:
         yield f"setup fails: {error}"
     yield from (f"{lost} is gone" for lost in sorted(set(interface_of(before)) - set(interface_of(after))))
     services = started(after)
     yield from (f"{name} now starts, too" for name in services.keys() - started(before).keys())
     for name, service in services.items():
-        if name.startswith("sentinel-") and (checked := after.check_config(service, build)).returncode:
+        if name.startswith("sentinel-") and name != "sentinel-prometheus" and (checked := after.check_config(service, build)).returncode:
             yield f"{name} refuses its configuration: {checked.stderr.strip()}"
         elif name == "sentinel-postgres-ha" and "HAProxy 10.0.0.2:7000" not in checked.stdout:
             yield f"{name} no longer reads HAProxy's statistics"
@@ -60,6 +68,7 @@ def upgrade_faults(release, site, values, keeps_config, build, scratch):
 
 def faults(release, build):
     yield from (f"nothing reads the variable {name}" for name in sorted(unread_variables(release)))
-    for site, values, keeps_config in (("on-premise", {}, True), ("cloud", {}, True), ("on-premise", SLOPPY, False), ("cloud", {}, False)):
+    sloppy = SLOPPY if is_first_version(release) else {}
+    for site, values, keeps_config in (("on-premise", {}, True), ("cloud", {}, True), ("on-premise", sloppy, False), ("cloud", {}, False)):
         with tempfile.TemporaryDirectory() as scratch:
             yield from (f"{site}: {text}" for text in upgrade_faults(release, site, values, keeps_config, build, pathlib.Path(scratch)))

@@ -17,9 +17,13 @@ from rig.host import loopback
 from rig.waiting import until
 
 # They describe the file, or the moment at which it was saved.
-NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "first_fail_ago", "last_fail_ago", "last_ok_ago")
+NO_FACTS = ("boot_id", "saved_boot_seconds", "saved_unix_seconds", "reader", "first_fail_ago", "last_fail_ago", "last_ok_ago",
+            "end_ago", "is_failing")
+# An episode of downtime gets older, and the last one continues because no server runs.
+GROWING = (".episodes[].begin_ago", ".episodes[].failed_seconds", ".episodes[].outages")
 # The value of each of these keys is now somewhere below another key of the same object.
 MOVED = {"lost_unix_seconds": "losses"}
+ROUNDED = ".seen_unix_seconds"  # Each save rounds it down to a whole second.
 TOLERANCE = 0.01
 YEAR = 365 * 86400
 
@@ -61,8 +65,11 @@ def lost_facts(old: Any, new: Any, path: str = "") -> Iterator[str]:
         candidates = new if new and isinstance(new, list) else [None]
         for item in old:
             yield from min((list(lost_facts(item, other, path + "[]")) for other in candidates), key=len)
-    elif isinstance(old, float) and isinstance(new, (int, float)):
-        if abs(old - new) > TOLERANCE:
+    elif path.endswith(GROWING) and isinstance(new, (int, float)):
+        if new < old - TOLERANCE:
+            yield f"{path} was {old}, is only {new}"
+    elif (isinstance(old, float) or path.endswith(ROUNDED)) and isinstance(new, (int, float)):
+        if abs(old - new) > (1 if path.endswith(ROUNDED) else TOLERANCE):
             yield f"{path} was {old}, is {new}"
     elif old not in (None, "", new):
         yield f"{path} was {old!r}, is {new!r}"
