@@ -70,9 +70,12 @@ absl::Status HttpStream::Open(const std::string& url, const std::string& json,
 absl::StatusOr<std::vector<std::string>> HttpStream::ReadLines(const Deadline& deadline) {
   if (!handle_) return absl::UnavailableError("the stream is not open");
   HttpTransfer& transfer = *handle_->transfer;
-  if (end_.ok()) {
+  // libcurl reads a limited amount at a time, and fd() does not show the rest of a line that OpenSSL has read ahead.
+  for (bool line_grows = true; line_grows && end_.ok();) {
+    const std::size_t bytes_before = transfer.body.size();
     auto ended = handle_->Drive(deadline, [&] { return !transfer.lines.empty(); });
     if (ended) end_ = End(*handle_, *ended);
+    line_grows = transfer.lines.empty() && transfer.body.size() > bytes_before;
   }
   auto lines = std::exchange(transfer.lines, {});
   if (!lines.empty() || end_.ok()) return lines;
