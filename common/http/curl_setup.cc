@@ -13,6 +13,12 @@ namespace {
 constexpr std::size_t kMaxHeaderBytes = 256 << 10;  // as in browsers
 constexpr long kNeverMilliseconds = 24 * 3'600'000;
 
+// libcurl must be able to pass on all that one read yields, because no descriptor shows what it holds back. Its default
+// buffer takes a whole TLS record. With HTTP/2, version 7.88 also unpacks up to 128 KiB of headers into that buffer,
+// and may never finish a response that has overflowed it. A buffer as large as the threshold for mmap in app.cc costs
+// only the pages that a response fills. One that just suffices would fragment the heap.
+constexpr long kHttp2BufferBytes = 1 << 20;
+
 // A server that writes its answer in small segments waits for the acknowledgement of each, and
 // Linux delays those by 40 ms on a kept connection. The switch lasts for a few segments only.
 void AcknowledgeAtOnce(const HttpHandle& handle) {
@@ -129,7 +135,7 @@ void SetLimits(CURL* easy, const HttpOptions& options) {
   Set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
   Set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(options.http2 ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1));
   Set(easy, CURLOPT_PATH_AS_IS, 1L);
-  Set(easy, CURLOPT_BUFFERSIZE, 4096L);
+  if (options.http2) Set(easy, CURLOPT_BUFFERSIZE, kHttp2BufferBytes);
   if (options.one_connection) Set(easy, CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, kNeverMilliseconds);
 }
 
