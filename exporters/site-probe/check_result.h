@@ -45,6 +45,7 @@ struct CheckResult {
   // The request failed at a private address of no site, which may be another host for the resolver's clients.
   bool at_doubtful_address = false;
   bool has_left_server = false;  // A redirect has led to another host or port.
+  std::string ended_at = {};     // The last URL, without its query. Empty unless a redirect has led to another page.
   double lost_ratio = 0;         // Of the counted echoes of a ping that passed.
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.

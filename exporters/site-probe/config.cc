@@ -112,6 +112,7 @@ SiteOptions ReadSite(Fields& fields, const SitesOptions& all, const CheckDefault
   std::get<HttpCheck>(ready.what).addresses = site.addresses;
   site.checks = {std::move(ready), ProviderCheck(fields, all, site)};
   ReadCheckList(fields, defaults, site.checks);
+  KeepChecksAtSite(site.checks);
   return site;
 }
 

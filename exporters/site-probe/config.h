@@ -35,6 +35,7 @@ struct HttpCheck {
   int max_redirects = 0;             // Followed on the same host and port, and never from https to http.
   bool follows_related = false;      // Also follows to other ports, and to or from www, without its credentials.
   bool follows_other_hosts = false;  // Likewise to any host.
+  bool is_home_page = false;         // Likewise, because its URL has no path and no key limits the redirects.
   bool handshake_only = false;       // Completes the TLS handshake and sends no request.
   bool keeps_connection = false;     // Reuses the connection if the server allows it.
   std::string text;                  // The response must contain this.

@@ -121,7 +121,10 @@ void ReadOwnCheckKeys(Fields& fields, const CheckDefaults& defaults, HttpCheck& 
   // A login page in place of a preset's health path must not pass.
   const bool expects_status = !http.statuses.empty() || fields.Has("preset");
   const bool follows = http.follows_other_hosts || (defaults.follows_redirects && !expects_status);
-  if (follows && !fields.Has("redirects")) http.max_redirects = kMaxRedirects;
+  if (!follows || fields.Has("redirects")) return;
+  http.max_redirects = kMaxRedirects;
+  const bool refuses_other_hosts = fields.Has("follow_other_hosts") && !http.follows_other_hosts;
+  http.is_home_page = !refuses_other_hosts && !HasPath(http.url);
 }
 
 // Firewalls commonly refuse the sixth connection to SSH within 30 s, and each further attempt renews the ban.
@@ -203,6 +206,17 @@ std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::stri
   const std::string unmasked(Trim(fields.Confidential(key)));
   if (!IsRequestable(unmasked)) fields.Error(key, "its password or token has a character that needs percent-encoding");
   return unmasked;
+}
+
+bool HasPath(std::string_view url) {
+  url = url.substr(0, url.find_first_of("?#"));
+  const std::size_t slash = url.find('/', url.find("//") + 2);
+  return slash != url.npos && slash + 1 < url.size();
+}
+
+void KeepChecksAtSite(std::vector<CheckOptions>& checks) {
+  for (CheckOptions& check : checks)
+    if (auto* http = std::get_if<HttpCheck>(&check.what)) http->is_home_page = false;
 }
 
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults) {

@@ -18,6 +18,10 @@ int ReadIpVersion(Fields& fields, int or_else);
 
 // Like ReadExactUrl(), but the query may hold a token, because a check never shows its query.
 std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::string& url, const std::string& example);
+// Whether the URL names more than the root of its host. A query is no path.
+bool HasPath(std::string_view url);
+// A site's check tests a server of that site. Another host, such as the public name, may be served by another site.
+void KeepChecksAtSite(std::vector<CheckOptions>& checks);
 // Reads all keys of an HTTP check except its URL.
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults);
 // Reads one check: its name, interval and timeout, and one of the keys url, tcp, ping and dns.

@@ -32,6 +32,7 @@ bool SetCheckTarget(Fields& group, const std::string& target, CheckOptions& chec
     // As in blackbox_exporter, the default scheme is http.
     const std::string url = target.find("://") == target.npos ? "http://" + target : target;
     http->url = ReadExactUrl(group, "targets", url, "https://example.org/health");
+    if (HasPath(http->url)) http->is_home_page = false;
   } else if (auto* tcp = std::get_if<TcpCheck>(&check.what)) {
     const auto with_default_port = ParseHostPort(target, tcp->address.port);
     const bool takes_port = tcp->address.port != 0 && with_default_port.ok();

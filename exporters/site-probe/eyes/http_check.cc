@@ -43,9 +43,10 @@ bool HasHeader(const HttpCheck& check, std::string_view name) {
 // One attempt of a check. It consists of several requests if it follows redirects.
 class HttpAttempt {
  public:
+  // `first` is the configured check, with the URL from which a redirect has left its server. It is null until then.
   HttpAttempt(const HttpCheck& check, const Deadline& deadline, std::shared_ptr<HttpMemory> memory,
-              KeptConnection* kept)
-      : check_(check), deadline_(deadline), memory_(std::move(memory)), kept_(kept) {}
+              KeptConnection* kept, const HttpCheck* first = nullptr)
+      : check_(check), deadline_(deadline), memory_(std::move(memory)), kept_(kept), first_(first) {}
 
   // `first_hop` counts the redirects that have led to this server.
   CheckResult Run(const NetworkPolicy& network, int first_hop = 0) {
@@ -55,6 +56,7 @@ class HttpAttempt {
     result_.reason = route_.reason;
     result_.detail = route_.error;
     result_.wire.redirects = first_hop;
+    if (first_ != nullptr) result_.ended_at = PrintableUrl(check_.url);
     if (result_.passed()) FollowRedirects(network, first_hop);
     if (!result_.passed()) result_.detail = ErrorMessage();
     return std::move(result_);
@@ -73,22 +75,39 @@ class HttpAttempt {
       if (result_.reason != Reason::kRedirect) return;
       result_.detail = PrintableUrl(location);
       const bool stays = MayFollow(url, location);
-      const std::optional<HttpCheck> other = stays ? std::nullopt : CheckAtOtherServer(check_, url, location);
+      std::optional<HttpCheck> other;
+      if (!stays && first_ != nullptr) other = CheckAtFirstServer(*first_, url, location);
+      if (!stays && !other) other = CheckAtOtherServer(check_, url, location);
       if (!stays && !other) return;
       const bool same_page = stays && hop < kSamePageRedirects && LeadsToSamePage(url, location);
       if (hop >= check_.max_redirects && !same_page) {
         if (check_.max_redirects > 0) result_.reason = Reason::kRedirectLoop;
         return;
       }
-      if (other) return GoOnWith(*other, network, hop + 1);
+      if (other) return GoOnWith(*std::move(other), url, network, hop + 1);
+      if (!result_.ended_at.empty() || !LeadsToSamePage(url, location)) result_.ended_at = PrintableUrl(location);
       url = location;
     }
   }
 
   // The address in the result stays that of this server.
-  void GoOnWith(const HttpCheck& other, const NetworkPolicy& network, int hop) {
-    CheckResult last = HttpAttempt(other, deadline_, memory_, nullptr).Run(network, hop);
-    for (std::size_t i = 0; i < last.phases.size(); ++i) last.phases[i] += result_.phases[i];
+  void GoOnWith(HttpCheck other, const std::string& from, const NetworkPolicy& network, int hop) {
+    HttpCheck first = first_ != nullptr ? *first_ : check_;
+    if (first_ == nullptr) first.url = from;
+    const auto run = [&] {
+      CheckResult next = HttpAttempt(other, deadline_, memory_, nullptr, &first).Run(network, hop);
+      for (std::size_t i = 0; i < next.phases.size(); ++i) result_.phases[i] += next.phases[i];
+      next.phases = result_.phases;
+      return next;
+    };
+    CheckResult last = run();
+    // A server with a private CA may send its visitors to a public login.
+    const bool is_other_host = !EqualsIgnoringCase(HostOfUrl(other.url), HostOfUrl(first.url));
+    const bool is_outside_ca_file = last.wire.redirects == hop && last.by_ca_file && HasUnknownIssuer(last.reason);
+    if (other.is_home_page && is_other_host && is_outside_ca_file) {
+      other.tls.ca_file.clear();
+      last = run();
+    }
     last.has_left_server = true;
     last.wire.address = result_.wire.address;
     // Visitors need both certificates, so the one that expires first counts. A resumed session has shown neither.
@@ -188,6 +207,7 @@ class HttpAttempt {
   const Deadline deadline_;
   const std::shared_ptr<HttpMemory> memory_;
   KeptConnection* const kept_;
+  const HttpCheck* const first_;
   HttpRoute route_;
   CheckResult result_;
 };

@@ -44,6 +44,9 @@ bool MayFollow(const std::string& from, const std::string& to);
 // Returns the check that continues at another server, where MayFollow() is false. It is absent if the check may not go
 // there. It has nothing that was meant for the first server.
 std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::string& from, const std::string& to);
+// Returns `first` with all its credentials if a home page returns to its own server, as after a login. The URL of
+// `first` is the one from which it has left.
+std::optional<HttpCheck> CheckAtFirstServer(const HttpCheck& first, const std::string& from, const std::string& to);
 // Whether the page behind this redirect decides the check, even if the redirect's own status is an accepted one.
 bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location);
 

@@ -54,11 +54,12 @@ std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::s
 
   const bool is_virtual_host = !check.host_header.empty();
   const std::string own_name = HostOfUrl(is_virtual_host ? check.host_header : from);
-  if (!check.follows_other_hosts && !(check.follows_related && DiffersByWww(own_name, host))) return std::nullopt;
+  const bool is_related = check.follows_related && DiffersByWww(own_name, host);
+  if (!is_related && !check.follows_other_hosts && !check.is_home_page) return std::nullopt;
   other.addresses.clear();
   other.host_header.clear();
   other.tls.server_name.clear();
-  if (!is_virtual_host || check.follows_other_hosts) return other;
+  if (!is_virtual_host || !is_related || check.follows_other_hosts) return other;
 
   // The check tests one server. The name with www may resolve to another one, which would hide a failure of this one.
   const std::size_t authority = to.find("//") + 2;
@@ -66,6 +67,13 @@ std::optional<HttpCheck> CheckAtOtherServer(const HttpCheck& check, const std::s
   other.tls.server_name = host;
   other.url = AtSameServer(other, from, to);
   return other;
+}
+
+std::optional<HttpCheck> CheckAtFirstServer(const HttpCheck& first, const std::string& from, const std::string& to) {
+  HttpCheck again = first;
+  again.url = AtSameServer(first, first.url, to);
+  if (!first.is_home_page || !MayLeaveFor(from, to) || !MayFollow(first.url, again.url)) return std::nullopt;
+  return again;
 }
 
 bool AsksToFollow(const HttpCheck& check, const std::string& from, const std::string& location) {

@@ -73,6 +73,18 @@ ReportTable CheckTable(std::string title, const std::vector<CheckSnapshot>& chec
   return table;
 }
 
+// A check that passes may have ended at a login or a maintenance page.
+ReportTable RedirectTable(const SitesSnapshot& snapshot) {
+  ReportTable table{"Redirected checks", {"Check", "Ended at"}, {}, ""};
+  const auto add = [&](const std::string& name, const CheckSnapshot& check) {
+    if (check.fresh && !check.last.value().ended_at.empty()) table.rows.push_back({{name}, {check.last->ended_at}});
+  };
+  for (auto& site : snapshot.sites)
+    for (auto& check : site.checks) add(ScopeOfCheck(site.name, check.name), check);
+  for (auto& check : snapshot.standalone_checks) add(check.name, check);
+  return table;
+}
+
 // The headline for a configuration without sites.
 ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, const Now& now) {
   std::vector<std::string> failing, unknown, degraded;
@@ -168,5 +180,7 @@ Report StatusReport(const SitesSnapshot& snapshot) {
   if (!files.rows.empty()) report.tables.push_back(std::move(files));
   ReportTable checks = CheckTable("Checks", snapshot.standalone_checks, snapshot.now);
   if (!checks.rows.empty()) report.tables.push_back(std::move(checks));
+  ReportTable redirects = RedirectTable(snapshot);
+  if (!redirects.rows.empty()) report.tables.push_back(std::move(redirects));
   return report;
 }

@@ -28,7 +28,8 @@ TEST(HttpCheck, JudgesTheStatus) {
   EXPECT_EQ(ReasonOf(HttpResponse(204)), "passed");
   EXPECT_EQ(ReasonOf(HttpResponse(503)), "status");
   for (int denial : {401, 403, 406, 407, 429, 451, 511}) EXPECT_EQ(ReasonOf(HttpResponse(denial)), "denied");
-  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: http://127.0.0.2/\r\n")), "redirect");
+  auto with_path = [](HttpCheck c) { return CheckOf(c.url + "health"); };
+  EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: http://127.0.0.2/\r\n"), with_path), "redirect");
   auto teapot = [](HttpCheck c) {
     c.statuses = {418};
     return c;
@@ -53,7 +54,7 @@ TEST(HttpCheck, FollowsARedirectToAnotherServerOnRequestAndWithoutSecrets) {
   });
   const auto follow = [&](const std::string& location, bool follows, int redirects) {
     Peer first(Responds(HttpResponse(302, "", "Location: " + location + "\r\n")));
-    HttpCheck check = CheckAt(first);
+    HttpCheck check = CheckOf(OriginOf(first) + "/app");
     check.headers = {"X-Token: s3cret"};
     check.authorization.value = "s3cret";
     check.text = "there";
@@ -257,8 +258,8 @@ TEST(HttpCheck, DistinguishesBrokenResponses) {
 
 TEST(HttpCheck, OfThePublicUrlFollowsRedirectsOnlyOnTheSameHostAndPort) {
   auto follows = [](HttpCheck c) {
+    c = CheckOf(c.url, "redirects: 2");
     c.follows_related = false;
-    c.max_redirects = 2;
     return c;
   };
   EXPECT_EQ(ReasonOf(HttpResponse(302, "", "Location: /again\r\n"), follows), "redirect_loop");
