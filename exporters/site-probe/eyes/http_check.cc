@@ -118,14 +118,18 @@ class HttpAttempt {
     result_ = std::move(last);
   }
 
+  // Caches keep a separate copy for browsers. Of their encodings, only gzip needs little memory whatever the server
+  // does.
+  bool AsksForGzip(bool decodes) const { return decodes && !HasHeader(check_, "Accept-Encoding"); }
+
   absl::StatusOr<HttpCall> MakeCall(const std::string& url, bool redirected, bool decodes) const {
     HttpCall call{.url = url, .headers = check_.headers, .addresses = route_.addresses};
     call.proxy_addresses = route_.proxy_addresses;
     call.handshake_only = check_.handshake_only;
     call.follows = redirected;
     call.truncates = true;
-    call.decodes = decodes;  // Some servers compress although the request asks for "identity".
-    if (decodes && !HasHeader(check_, "Accept-Encoding")) call.headers.push_back("Accept-Encoding: identity");
+    call.decodes = decodes;
+    if (AsksForGzip(decodes)) call.headers.push_back("Accept-Encoding: gzip");
     if (!check_.host_header.empty()) call.headers.push_back("Host: " + check_.host_header);
     if (check_.authorization.empty()) return call;
     auto secret = check_.authorization.Read();
@@ -171,6 +175,11 @@ class HttpAttempt {
     result_.wire.address = knows_server_address ? trace.address : route_.addresses.front();
     result_.wire.tls = trace.tls;
     result_.wire.response = trace.response;
+    // blackbox_exporter asks for no compression, so /probe reports the length without it.
+    if (AsksForGzip(decodes) && EqualsIgnoringCase(client->header("Content-Encoding").value_or(""), "gzip")) {
+      const bool is_whole = reply.ok() && !reply->truncated;
+      result_.wire.response.content_length = is_whole ? std::optional<double>(reply->body.size()) : std::nullopt;
+    }
     JudgeResponse(check_, trace, reply.ok() ? &*reply : nullptr, result_);
     if (trace.code / 100 == 3 && AsksToFollow(check_, url, trace.location)) result_.reason = Reason::kRedirect;
     ExplainLocalCauses(reply.status());

@@ -104,6 +104,21 @@ TEST(HttpEvidence, ThePartThatWasNotReadIsUnknown) {
   EXPECT_EQ(ReasonOf(HttpResponse(200, "{\"status\":\"" + kLong + "\"}"), "json: /status"), "long_body");
 }
 
+TEST(HttpEvidence, TheBodyIsTheOneThatBrowsersGetAndItsLengthIsTheDecodedOne) {
+  for (const std::string& page : {kLong.substr(0, 100'000) + "ready", "ready" + kLong}) {
+    Peer cache([&](const Socket& s) {
+      const bool is_browser = ReadRequest(s).find("\r\nAccept-Encoding: gzip\r\n") != std::string::npos;
+      const std::string packed = HttpResponse(200, Gzip(page), "Content-Encoding: gzip\r\n");
+      Send(s, is_browser ? packed : HttpResponse(502), Deadline::In(20s));
+    });
+    const CheckResult result = TryHttp(CheckOf(OriginOf(cache), "text: ready"), {}, Deadline::In(20s));
+    EXPECT_TRUE(result.passed()) << result.detail;
+    const bool is_whole = page.size() < kLong.size();
+    EXPECT_EQ(result.wire.response.body_bytes, is_whole ? page.size() : 1u << 20);
+    EXPECT_EQ(result.wire.response.content_length, is_whole ? std::optional<double>(page.size()) : std::nullopt);
+  }
+}
+
 TEST(HttpEvidence, HeadersMayBeAsLongAsBrowsersAllow) {
   std::string headers;
   for (int i = 0; i < 20; ++i) headers += "X-Long: " + std::string(7000, 'a') + "\r\n";
