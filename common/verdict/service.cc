@@ -214,6 +214,20 @@ std::optional<Found> Service::RepeatedOutages(const Now& now, std::string who) c
   return FaultOf(RecentDowntime(now), options_.downtime_causes, std::move(who));
 }
 
+void Service::ShowOutages(const Now& now, Samples& out) const {
+  const std::string &service = options_.service, &scope = options_.scope;
+  if (watch_.open()) {
+    out.Add(kOpenOutage, {service, scope}, open_start_unix_seconds_);
+    // An outage stays open for a while after the service works again, in case it fails once more. That time must not
+    // carry it over the threshold of an alert.
+    const Instant failing_until = watch_.open()->first_ok.value_or(now.at);
+    out.Add(kOpenSeconds, {service, scope}, Seconds(failing_until - watch_.open()->Start()));
+  }
+  if (!outages_.empty()) kLastOutageTable.Add(out, {service, scope}, outages_.back());
+  if (!outages_.empty() && !outages_.back().cause.empty())
+    out.Add(kLastOutageCause, {service, scope, outages_.back().cause}, 1);
+}
+
 void Service::Show(const Now& now, const std::vector<std::string>& holders, Samples& out) const {
   const std::string &service = options_.service, &scope = options_.scope;
   out.Add(kLookInterval, {service, scope}, options_.look_interval_seconds);
@@ -225,16 +239,7 @@ void Service::Show(const Now& now, const std::vector<std::string>& holders, Samp
   out.Add(kShortFailures, {service, scope}, short_failures_total_);
   out.Add(kUnavailable, {service, scope}, unavailable_seconds_ + open_counted_seconds_);
   ShowDowntime(service, scope, RecentDowntime(now), options_.downtime_causes, out);
-  if (watch_.open()) {
-    out.Add(kOpenOutage, {service, scope}, open_start_unix_seconds_);
-    // An outage stays open for a while after the service works again, in case it fails once more. That time must not
-    // carry it over the threshold of an alert.
-    const Instant failing_until = watch_.open()->first_ok.value_or(now.at);
-    out.Add(kOpenSeconds, {service, scope}, Seconds(failing_until - watch_.open()->Start()));
-  }
-  if (!outages_.empty()) kLastOutageTable.Add(out, {service, scope}, outages_.back());
-  if (!outages_.empty() && !outages_.back().cause.empty())
-    out.Add(kLastOutageCause, {service, scope, outages_.back().cause}, 1);
+  ShowOutages(now, out);
   if (!options_.has_holder) return;
 
   if (options_.rpo_objective_seconds >= 0)

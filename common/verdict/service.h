@@ -20,7 +20,7 @@
 struct ServiceOptions {
   std::string service;  // postgres, postgres_rw, redis, dns, site, ...
   std::string scope;    // equals the label that names it elsewhere (pg_cluster, master_name, ...)
-  double rto_objective_seconds = 120;
+  double rto_objective_seconds = 120;  // Negative if it has none.
   double rpo_objective_seconds = 300;  // negative: its holders keep nothing that could be lost
   double look_interval_seconds = 0.25;  // of the calm pace
   // How old the newest attempt may be before the state is unknown: three intervals, plus what the
@@ -97,6 +97,7 @@ class Service {
   const std::string& last_holder() const { return last_holder_; }  // also while nobody holds it
   OutageWatch::State state() const { return watch_.state(); }
   const std::optional<Outage>& open_outage() const { return watch_.open(); }
+  const std::string& open_cause() const { return open_cause_; }
   const ServiceOptions& options() const { return options_; }
   const std::deque<OutageFact>& outages() const { return outages_; }
   const std::deque<FailoverFact>& failovers() const { return failovers_; }
@@ -105,6 +106,8 @@ class Service {
   bool Known(const Now& now) const;
   // `holders`: who could hold the role.
   void Show(const Now& now, const std::vector<std::string>& holders, Samples& out) const;
+  // The part of Show() that describes the open outage and the last finished one.
+  void ShowOutages(const Now& now, Samples& out) const;
   Headline Summary(const Now& now) const;
   Downtime RecentDowntime(const Now& now) const { return downtime_.At(now.at); }
   // The fault that the status page shows if outages keep recurring.

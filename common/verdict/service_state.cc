@@ -146,7 +146,8 @@ JsonValue Service::Save(const Now& now, std::size_t most) const {
     open = JsonObject{{"first_fail_ago", ago(o->first_fail)},
                       {"last_fail_ago", ago(o->last_fail)},
                       {"last_ok_ago", o->last_ok ? ago(*o->last_ok) : std::nullopt},
-                      {"start", Microseconds(open_start_unix_seconds_)}};
+                      {"start", Microseconds(open_start_unix_seconds_)},
+                      {"cause", open_cause_.empty() ? std::nullopt : std::optional(open_cause_)}};
   }
   return JsonObject{{"service", options_.service},
                     {"scope", options_.scope},
@@ -171,12 +172,13 @@ void Service::Restore(JsonView saved, std::optional<double> age_seconds, const N
   if (!first || !last || !start || (ok && *ok < std::max(*first, *last))) return;
   if (!age_seconds || *age_seconds > kOpenAtMostSeconds) {
     double low = std::max(0.0, *first - *last);
-    return Keep({*start, *start + low, low, {}, {}, true});
+    return Keep({*start, *start + low, low, {}, {}, true, Text(open["cause"])});
   }
   auto instant = [&](double ago) { return now.at - FromSeconds(ago + *age_seconds); };
   watch_.Resume({ok ? std::optional(instant(*ok)) : std::nullopt, instant(*first), instant(*last),
                  std::nullopt});
   open_start_unix_seconds_ = *start;
+  open_cause_ = Text(open["cause"]);
 }
 
 std::string StateFile(const std::vector<const Service*>& services, const Now& now,

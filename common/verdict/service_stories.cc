@@ -16,7 +16,7 @@ std::string StoryOf(const OutageFact& f, const ServiceOptions& o) {
   else if (!f.high_seconds) text += "; its beginning was not observed";
   bool missed = f.low_seconds > o.rto_objective_seconds;
   bool kept = f.high_seconds && *f.high_seconds <= o.rto_objective_seconds;
-  if (!missed && !kept) return text;
+  if (o.rto_objective_seconds < 0 || (!missed && !kept)) return text;
   return text + "; " + (missed ? "missed" : "met") + " the objective of " +
          InWords(o.rto_objective_seconds);
 }

@@ -35,6 +35,7 @@ std::string InWords(const Loss& lost);
 inline std::string ScopeInWords(const std::string& service, const std::string& scope) {
   if (scope == "all" && service == "dns") return "DNS";
   if (scope == "all" && service == "site") return "Users";
+  if (service == "site_check") return "Check " + (scope.starts_with("none/") ? scope.substr(scope.find('/') + 1) : scope);
   return scope;
 }
 

@@ -271,3 +271,26 @@ tests:
           - exp_labels: {scope: checks, target_site: checks, site: all, severity: warning, priority: P2, component: site}
             exp_annotations:
               summary: "checks: needs attention; a: it fails"
+
+  - name: "SiteCheckDown is the only alert of a check's outage, which is longer than the objective of the sites, and of the next one"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{job="site-probe",instance="x"}', values: 15x200}
+      - {series: 'up{job="site-probe",instance="x"}', values: 1x200}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",job="site-probe",instance="x"}', values: 300x200}
+      - {series: 'site_check_pages{target_site="none",check="all",job="site-probe",instance="x"}', values: 1x200}
+      - {series: 'site_check_up{target_site="none",check="all",job="site-probe",instance="x"}', values: 0x59 1x59 0x80}
+      - series: 'ha_open_outage_seconds{service="site_check",scope="none/all",job="site-probe",instance="x"}'
+        values: 0+15x59 stale _x59 0+15x80
+      - series: 'ha_open_outage_start_timestamp_seconds{service="site_check",scope="none/all",job="site-probe",instance="x"}'
+        values: 0x59 stale _x59 1800x80
+      - series: 'ha_last_outage_low_seconds{service="site_check",scope="none/all",job="site-probe",instance="x"}'
+        values: _x60 885x140
+      - series: 'ha_last_outage_end_timestamp_seconds{service="site_check",scope="none/all",job="site-probe",instance="x"}'
+        values: _x60 900x140
+    promql_expr_test:
+      - expr: >-
+          group by (alertname) (last_over_time(
+            ALERTS{alertname=~"SiteCheckDown|SiteRtoMissed|SiteOftenDown|ServiceFailsOften|SiteDown|SitesDown|SiteNeedsAttention"}[1h]))
+        eval_time: 49m
+        exp_samples: [{labels: '{alertname="SiteCheckDown"}', value: 1}]

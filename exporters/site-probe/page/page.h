@@ -11,14 +11,14 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out);
 // Adds the series of one check. This is a part of ExportMetrics().
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out);
 
-// The label `service` of checks, tunnels and anchors.
-inline constexpr char kCheckService[] = "site_check";
-
 // Values for the rows of metric tables. An empty one yields no sample.
 inline std::optional<double> IfKnown(Tri value) {
   return value.IsUnknown() ? std::nullopt : std::optional<double>(value.IsYes());
 }
 inline std::optional<double> IfPositive(double value) { return value > 0 ? std::optional(value) : std::nullopt; }
+
+// Whether a check is down, or has been within a day. Only these have series on their outages, and a strip on the page.
+bool WasDownLately(const Service& check, const Now& now);
 
 inline constexpr char kIsolatedLead[] = "No anchor responds: the exporter's own network has failed.";
 Report StatusReport(const SitesSnapshot& snapshot);

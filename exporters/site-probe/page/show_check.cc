@@ -1,4 +1,5 @@
 #include "common/metric_table.h"
+#include "common/system/internal_error.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {
@@ -63,6 +64,11 @@ const Metric kDependency("site_dependency_up", Type::kGauge,
                          "check", "dependency");
 
 }  // namespace
+
+bool WasDownLately(const Service& check, const Now& now) {
+  constexpr double kLatelySeconds = 86'400;
+  return check.open_outage() || now.unix_seconds - LastOf(check.outages()).end_unix_seconds < kLatelySeconds;
+}
 
 void ExportCheck(const std::string& site, const CheckSnapshot& check, Samples& out) {
   const std::string& name = check.name;

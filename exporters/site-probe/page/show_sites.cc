@@ -217,6 +217,9 @@ void ExportMetrics(const SitesSnapshot& snapshot, Samples& out) {
   if (snapshot.wireguard) ExportWireguard(*snapshot.wireguard, out);
   if (!snapshot.sites.empty()) ExportSites(snapshot, out);
   ExportOtherFaults(snapshot.other_faults, out);
+  // A check has no ha_service_up or objective, so that the rules and dashboards on services leave it to its own alerts.
+  for (auto& check : snapshot.check_outages)
+    if (WasDownLately(check, snapshot.now)) check.ShowOutages(snapshot.now, out);
   // The checks come last, because a limit on the samples drops what is added last.
   for (auto& site : snapshot.sites)
     for (auto& check : site.checks) ExportCheck(site.name, check, out);

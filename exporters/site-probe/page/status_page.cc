@@ -2,12 +2,16 @@
 
 #include "absl/strings/str_format.h"
 #include "common/forecast/next_failure.h"
+#include "common/system/internal_error.h"
 #include "common/verdict/words.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/forecast/forecast.h"
 #include "exporters/site-probe/page/page.h"
 
 namespace {
+
+constexpr std::size_t kMaxCheckEvents = 200;
+constexpr std::size_t kMaxCheckStrips = 50;
 
 // Summarizes the forecast for the active site. NameExceptions() adds the other forecasts.
 SurvivalCard NextFailureCard(const std::vector<Forecast>& forecasts, const SitesSnapshot& snapshot) {
@@ -142,12 +146,47 @@ void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
   AddFaultRows(faults, card);
 }
 
+std::vector<Story> SiteEvents(const SitesSnapshot& snapshot) {
+  std::vector<Story> events = snapshot.all_clients.Stories();
+  for (auto& site : snapshot.sites) std::ranges::move(site.service.Stories(), std::back_inserter(events));
+  for (auto& path : snapshot.paths) std::ranges::move(path.service.Stories(), std::back_inserter(events));
+  return events;
+}
+
+// Each check gets an equal share, so that those that fail often do not displace the others. The newest event is first.
+std::vector<Story> CheckEvents(const std::vector<Service>& checks) {
+  std::vector<Story> events;
+  for (const Service& check : checks) {
+    std::vector<Story> own = NewestFirst(check.Stories(check.open_cause()));
+    // The log must get an outage that has ended even if the next one has begun.
+    own.resize(std::min(own.size(), std::max<std::size_t>(2, kMaxCheckEvents / checks.size())));
+    std::ranges::move(own, std::back_inserter(events));
+  }
+  return NewestFirst(std::move(events));
+}
+
+void AddCheckOutages(const SitesSnapshot& snapshot, Report& report) {
+  std::vector<Story> events = CheckEvents(snapshot.check_outages);
+  events.resize(std::min(events.size(), kMaxCheckEvents));
+  std::ranges::move(report.events, std::back_inserter(events));
+  report.events = NewestFirst(std::move(events));
+
+  std::vector<ReportStrip> strips;
+  for (const Service& check : snapshot.check_outages)
+    if (WasDownLately(check, snapshot.now))
+      strips.push_back(check.Day(ScopeInWords(kCheckService, check.options().scope), snapshot.now));
+  std::ranges::stable_sort(strips, std::greater(),
+                           [](const ReportStrip& strip) { return LastOf(strip.outages).second; });
+  strips.resize(std::min(strips.size(), kMaxCheckStrips));
+  std::ranges::move(strips, std::back_inserter(report.strips));
+}
+
 Report SitesReport(const SitesSnapshot& snapshot) {
   Report report{HeadlineCard(snapshot),
                 {},
                 {{"Sites", {"Site", "State", "Serves clients", "Failover candidate"}, {}, ""}},
                 {snapshot.all_clients.Day("All clients", snapshot.now)},
-                NewestFirst(Events(snapshot))};
+                SiteEvents(snapshot)};
   for (auto& site : snapshot.sites) {
     report.tables.at(0).rows.push_back(SiteRow(site, snapshot));
     ReportTable checks = CheckTable("Checks of " + site.name, site.checks, snapshot.now);
@@ -162,9 +201,8 @@ Report SitesReport(const SitesSnapshot& snapshot) {
 }  // namespace
 
 std::vector<Story> Events(const SitesSnapshot& snapshot) {
-  std::vector<Story> events = snapshot.all_clients.Stories();
-  for (auto& site : snapshot.sites) std::ranges::move(site.service.Stories(), std::back_inserter(events));
-  for (auto& path : snapshot.paths) std::ranges::move(path.service.Stories(), std::back_inserter(events));
+  std::vector<Story> events = SiteEvents(snapshot);
+  std::ranges::move(CheckEvents(snapshot.check_outages), std::back_inserter(events));
   return events;
 }
 
@@ -175,6 +213,7 @@ Report StatusReport(const SitesSnapshot& snapshot) {
   else
     report = SitesReport(snapshot);
   AddOtherFaults(snapshot, report.now);
+  AddCheckOutages(snapshot, report);
   ReportTable files{"Target files", {"Problem"}, {}, ""};
   for (auto& message : snapshot.target_file_messages) files.rows.push_back({ReportCell{message}});
   if (!files.rows.empty()) report.tables.push_back(std::move(files));

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "common/endpoint/host_port.h"
 #include "exporters/site-probe/causes.h"
+#include "exporters/site-probe/verdict/services.h"
 
 namespace {
 
@@ -17,10 +19,16 @@ std::string FailingPartOf(const CheckResult& result) {
   return result.failing_addresses.empty() ? "" : std::string(kOtherAddressFails.is);
 }
 
+std::string CauseOfOutage(const CheckResult& result) {
+  const std::string cause(CauseOf(result.reason, result.status).is());
+  return result.has_left_server ? cause + ", after a redirect to " + HostPortOf(result.ended_at) : cause;
+}
+
 }  // namespace
 
-void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& all) {
+void CheckTracker::Configure(const std::string& site, const CheckOptions& options, const SitesOptions& all) {
   name_ = options.name;
+  scope_ = ScopeOfCheck(site, name_);
   pages_ = options.pages;
   is_ping_ = std::holds_alternative<PingCheck>(options.what);
   dependency_host_ = IsBuiltInCheck(name_) || is_ping_ ? "" : HostOf(options);
@@ -34,12 +42,56 @@ void CheckTracker::Configure(const CheckOptions& options, const SitesOptions& al
   // several.
   downtimes_.Configure(options.interval, stale_after_, name_ == kPublicCheck ? options.interval * 9 / 10 : Duration());
   certificates_.Configure(options.interval);
+  if (service_) service_->Configure(CheckServiceOptions(scope_, pages_, stale_after_));
 }
 
-void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt) {
-  failure_ratio_.Add(attempt, look.address);
+void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt, const Now& now) {
   certificates_.Observe(look.result, attempt.end);
   if (attempt.result != Result::kVoid) CountDowntime(look, attempt);
+  if (IsBuiltInCheck(name_))
+    failure_ratio_.Add(attempt, look.address);
+  else
+    CountOutage(look.result, failure_ratio_.Merge(attempt, kSiteOutageShare), now);
+}
+
+// The share of downtime is in `downtimes_`, so the service gets no result for it.
+Service& CheckTracker::StartService(const Now& now) {
+  service_ = std::make_unique<Service>(CheckServiceOptions(scope_, pages_, stale_after_));
+  for (const std::optional<Attempt>& success : {first_success_, last_success_})
+    if (success) service_->Attempted(*success, now, Result::kVoid);
+  return *service_;
+}
+
+void CheckTracker::CountOutage(const CheckResult& result, Attempt attempt, const Now& now) {
+  if (attempt.result == Result::kOk) {
+    last_success_ = attempt;
+    if (!first_success_) first_success_ = attempt;
+    if (service_) service_->Attempted(attempt, now, Result::kVoid);
+  }
+  if (attempt.result != Result::kFail) return;
+  // In these cases an alert can fire without two failures in a row. After a rejection, the next poll is left out.
+  const bool fails_often = downtimes_.Of(kWholeCheck, attempt.end).frequency != Frequency::kRare;
+  attempt.intermittent = attempt.intermittent || fails_often || result.rejected();
+  Service& service = service_ ? *service_ : StartService(now);
+  service.Attempted(attempt, now, Result::kVoid);
+  // A timeout is noticed at the end of the attempt, but the server was probably down when the attempt began.
+  service.Attempted({Result::kUnlikely, attempt.begin, attempt.end}, now);
+  if (service.open_outage()) service.Explain(now.Unix(attempt.end), CauseOfOutage(result));
+}
+
+const Service* CheckTracker::outages() const {
+  return service_ && (service_->open_outage() || !service_->outages().empty()) ? service_.get() : nullptr;
+}
+
+int CheckTracker::saved_revision() const { return service_ ? service_->saved_revision() : 0; }
+
+std::optional<JsonValue> CheckTracker::Save(const Now& now, std::size_t most) const {
+  if (outages() == nullptr) return std::nullopt;
+  return service_->Save(now, most);
+}
+
+void CheckTracker::Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now) {
+  StartService(now).Restore(saved, saved_at ? std::optional(Seconds(now.at - *saved_at)) : std::nullopt, now);
 }
 
 void CheckTracker::CountDowntime(const CheckLook& look, const Attempt& attempt) {
@@ -113,7 +165,23 @@ CheckSnapshot CheckTracker::Snapshot(Instant now) const {
           .last_failure = last_failure_};
 }
 
-void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks) {
+void ConfigureChecks(const std::string& site, const std::vector<CheckOptions>& options, const SitesOptions& all,
+                     CheckList& checks) {
   checks.Reconcile(options, [](auto&) { return CheckTracker(); });
-  for (auto& check : options) checks.Find(check.name)->Configure(check, all);
+  for (auto& check : options) checks.Find(check.name)->Configure(site, check, all);
+}
+
+JsonValue SaveChecks(const std::vector<const CheckTracker*>& checks, std::size_t max_bytes, const Now& now) {
+  for (std::size_t most = kKeptFacts;; most /= 2) {
+    JsonArray list;
+    std::size_t bytes = 0;
+    for (const CheckTracker* check : checks) {
+      std::optional<JsonValue> saved = check->Save(now, most);
+      if (!saved) continue;
+      bytes += saved->text().size() + 1;
+      if (bytes > max_bytes) break;
+      list.push_back(*std::move(saved));
+    }
+    if (bytes <= max_bytes || most == 1) return list;
+  }
 }

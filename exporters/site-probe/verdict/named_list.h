@@ -8,6 +8,11 @@
 template <class Tracker>
 class NamedList {
  public:
+  // A tracker may own its history, so the list can only be moved.
+  NamedList() = default;
+  NamedList(NamedList&&) = default;
+  NamedList& operator=(NamedList&&) = default;
+
   // Adopts a new configuration. A tracker whose name remains keeps its state, and `make` creates the others.
   template <class Options, class Make>
   void Reconcile(const std::vector<Options>& configured, Make make) {

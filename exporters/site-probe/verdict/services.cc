@@ -37,6 +37,20 @@ ServiceOptions AllClientsServiceOptions(const SitesOptions& options) {
   return all;
 }
 
+ServiceOptions CheckServiceOptions(const std::string& scope, bool pages, Duration patience) {
+  return {.service = kCheckService,
+          .scope = scope,
+          .rto_objective_seconds = -1,
+          .rpo_objective_seconds = -1,
+          .patience_seconds = Seconds(patience),
+          // With a long interval, two failures are all that an alert waits for, and one success ends it.
+          .fall = 2,
+          .rise = 1,
+          .has_holder = false,
+          .essence = "success",
+          .outage_runbook = pages ? "SiteCheckDown" : "SiteDependencyDown"};
+}
+
 OutageWatch::Event RecordRequest(Service& service, const Attempt& attempt, const CheckResult& result, Duration timeout,
                                  const Now& now) {
   // A late response proves that the server was still failing one timeout earlier.

@@ -5,10 +5,12 @@
 #include "exporters/site-probe/check_result.h"
 #include "exporters/site-probe/config.h"
 
-// The three kinds of service whose outages are measured.
+// The kinds of service whose outages are measured.
 ServiceOptions SiteServiceOptions(const SitesOptions& options, const std::string& site);
 ServiceOptions PathServiceOptions(const SitesOptions& options, const std::string& resolver);
 ServiceOptions AllClientsServiceOptions(const SitesOptions& options);
+// For one of the user's own checks, whose result holds for `patience`.
+ServiceOptions CheckServiceOptions(const std::string& scope, bool pages, Duration patience);
 
 // The share of the time that intermittent failures must fill to be one outage. One broken server of three behind a load
 // balancer stays below it, because the site is then degraded and a failover would be the wrong remedy.

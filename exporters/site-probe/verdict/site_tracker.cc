@@ -16,7 +16,7 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
   timeout_ = all.path.timeout;
   failure_window_.Configure(all.path.interval);
   dns_reaction_time_ = all.policy.detection_time() + all.policy.ttl;
-  ConfigureChecks(site.checks, all, checks_);
+  ConfigureChecks(site.name, site.checks, all, checks_);
   addresses_.Configure(site.addresses);
   addresses_.KeepResolvers(all.resolvers);
   const auto is_removed = [&](auto& item) { return std::ranges::count(site.addresses, item.first) == 0; };
@@ -26,7 +26,7 @@ void SiteTracker::Configure(const SitesOptions& all, const SiteOptions& site) {
 
 void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool network_worked, const Now& now) {
   CheckTracker& check = *checks_.Find(look.check);
-  check.CountAttempt(look, attempt);
+  check.CountAttempt(look, attempt, now);
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
   if (!look.result.passed())

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -45,11 +46,11 @@ class RecentCertificates {
 // The results of one check over time. A result expires after three intervals.
 class CheckTracker {
  public:
-  void Configure(const CheckOptions& options, const SitesOptions& all);
+  void Configure(const std::string& site, const CheckOptions& options, const SitesOptions& all);
 
-  // Takes every attempt, at whichever address, for the shares of failures and the certificates. `attempt` is what it
-  // proves.
-  void CountAttempt(const CheckLook& look, const Attempt& attempt);
+  // Takes every attempt, at whichever address, for the outages, the shares of failures and the certificates. `attempt`
+  // is what it proves.
+  void CountAttempt(const CheckLook& look, const Attempt& attempt, const Now& now);
   // Takes the result that describes the check as a whole. If it is a timeout during a failure of the exporter's own
   // network, the state of the check becomes unknown instead.
   void SetResult(const CheckResult& result, Instant end, bool network_worked, const Now& now);
@@ -61,12 +62,24 @@ class CheckTracker {
   const std::string& name() const { return name_; }
   const Downtimes& downtimes() const { return downtimes_; }
   Downtimes& downtimes() { return downtimes_; }
+  const std::string& scope() const { return scope_; }
+
+  // Null until the check has had an outage, and for the built-in checks, whose outages are those of their site.
+  const Service* outages() const;
+  // Grows when Save() has something new.
+  int saved_revision() const;
+  // Keeps the `most` newest outages. It is absent if there is nothing to remember.
+  std::optional<JsonValue> Save(const Now& now, std::size_t most) const;
+  void Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now);
 
  private:
+  Service& StartService(const Now& now);
+  void CountOutage(const CheckResult& result, Attempt attempt, const Now& now);
   void CountDowntime(const CheckLook& look, const Attempt& attempt);
   std::vector<Found> Causes(Instant now) const;
 
   std::string name_;
+  std::string scope_;
   std::string dependency_host_;
   bool pages_ = false;
   bool is_ping_ = false;
@@ -80,10 +93,16 @@ class CheckTracker {
   Downtimes downtimes_;
   std::string last_failure_;
   RecentCertificates certificates_;
+  // Most checks never fail, so the service is made at the first failure, and then gets these two attempts.
+  std::unique_ptr<Service> service_;
+  std::optional<Attempt> first_success_, last_success_;
 };
 
 using CheckList = NamedList<CheckTracker>;
-void ConfigureChecks(const std::vector<CheckOptions>& options, const SitesOptions& all, CheckList& checks);
+void ConfigureChecks(const std::string& site, const std::vector<CheckOptions>& options, const SitesOptions& all,
+                     CheckList& checks);
+// Returns a list for the state file of at most `max_bytes`. Of many checks it holds fewer outages each.
+JsonValue SaveChecks(const std::vector<const CheckTracker*>& checks, std::size_t max_bytes, const Now& now);
 
 // Combines the results from the addresses of one site. The site is up if one address is, and fails once all addresses
 // fail that this host can test. A single failing address is reported, because the users sent there are not served.

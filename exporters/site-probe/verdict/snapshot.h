@@ -39,6 +39,8 @@ struct CheckSnapshot {
   std::optional<Found> repeated_outages = {};
 };
 
+// The label `service` of checks, tunnels and anchors.
+inline constexpr char kCheckService[] = "site_check";
 // The label `scope` of the series on recent failures.
 inline std::string ScopeOfCheck(const std::string& site, const std::string& check) { return site + "/" + check; }
 inline std::string ScopeOfTunnel(const std::string& peer) { return "tunnel to " + peer; }
@@ -135,6 +137,7 @@ struct SitesSnapshot {
   SiteMode mode = SiteMode::kUnknown;
   std::vector<SiteSnapshot> sites = {};  // In the order of preference.
   std::vector<CheckSnapshot> standalone_checks = {};
+  std::vector<Service> check_outages = {};  // Of the user's own checks that have had one.
   std::vector<ResolverSnapshot> resolvers = {};
   std::vector<PathSnapshot> paths = {};        // Empty if no resolver of clients is configured.
   std::string record_site = {};                // The site to which the record points. Empty if that is unknown.

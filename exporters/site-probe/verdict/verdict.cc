@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/system/state_files.h"
 #include "exporters/site-probe/causes.h"
 #include "exporters/site-probe/verdict/levels.h"
 #include "exporters/site-probe/verdict/services.h"
@@ -9,6 +10,9 @@
 namespace {
 
 constexpr Duration kDowntimeSaveInterval = std::chrono::seconds(15);  // Hundreds of checks may fail in turn.
+// Up to that interval, so that the outages of a few checks are logged and saved at once.
+constexpr Duration kOutageSavePausePerCheck = std::chrono::milliseconds(50);
+constexpr std::size_t kMaxBytesOfChecks = kMaxStateBytes * 7 / 8;  // The rest is for the sites and resolvers.
 constexpr Duration kTunnelPollInterval = std::chrono::seconds(10);
 constexpr char kTunnelsScope[] = "tunnels";
 
@@ -51,7 +55,8 @@ void Sites::Configure(SitesOptions options) {
   reachability_.Configure(options_);
   sites_.Reconcile(options_.sites, [&](auto& site) { return SiteTracker(SiteServiceOptions(options_, site.name)); });
   for (auto& site : options_.sites) sites_.Find(site.name)->Configure(options_, site);
-  ConfigureChecks(options_.checks, options_, standalone_checks_);
+  ConfigureChecks(kNoSite, options_.checks, options_, standalone_checks_);
+  outage_save_pause_ = std::min(kDowntimeSaveInterval, kOutageSavePausePerCheck * std::ssize(AllChecks()));
   clients_.Configure(options_);
   tunnel_downtimes_.Configure(kTunnelPollInterval, 3 * kTunnelPollInterval);
   routing_.Configure(options_);
@@ -95,15 +100,23 @@ void Sites::ObserveTunnels(const WireguardLook& look, const Now& now) {
     const Tri up = wireguard_.Up(peer.public_key, now);
     if (peer.check.empty() && !up.IsUnknown()) tunnel_downtimes_.Add(peer.name, now.at, now.at, up.IsNo() ? 1 : 0);
   }
-  NoteDowntimes(tunnel_downtimes_.revision() != revision, now.at);
+  SaveAfter(kDowntimeSaveInterval, tunnel_downtimes_.revision() != revision, now.at);
 }
 
-void Sites::NoteDowntimes(bool has_changed, Instant now) {
-  has_unsaved_downtime_ = has_unsaved_downtime_ || has_changed;
-  if (!has_unsaved_downtime_ || now < next_downtime_save_) return;
-  has_unsaved_downtime_ = false;
-  next_downtime_save_ = now + kDowntimeSaveInterval;
-  ++downtime_revision_;
+void Sites::SaveAfter(Duration pause, bool has_changed, Instant now) {
+  if (has_changed) save_due_ = std::min(save_due_, last_save_ + pause);
+  if (now < save_due_) return;
+  save_due_ = Instant::max();
+  last_save_ = now;
+  ++paced_revision_;
+}
+
+std::vector<const CheckTracker*> Sites::AllChecks() const {
+  std::vector<const CheckTracker*> checks;
+  for (auto& site : sites_)
+    for (auto& check : site.checks()) checks.push_back(&check);
+  for (auto& check : standalone_checks_) checks.push_back(&check);
+  return checks;
 }
 
 void Sites::EvaluatePending(const Now& now) {
@@ -124,15 +137,19 @@ void Sites::Evaluate(const Look& times, const CheckLook& look, bool network_work
   const bool belongs_to_site = site != nullptr && site->checks().Find(look.check) != nullptr;
   if (standalone == nullptr && !belongs_to_site) return;  // A reload has removed it.
   const Attempt attempt{reachability_.Observe(look, {network_worked, ServedByProxy()}), times.begin, times.end};
-  const Downtimes& downtimes = (standalone != nullptr ? standalone : site->checks().Find(look.check))->downtimes();
-  const int revision = downtimes.revision();
+  const CheckTracker& check = standalone != nullptr ? *standalone : *site->checks().Find(look.check);
+  const int downtime_revision = check.downtimes().revision();
+  const int outage_revision = check.saved_revision();
   if (standalone != nullptr) {
-    standalone->CountAttempt(look, attempt);
+    standalone->CountAttempt(look, attempt, now);
     standalone->SetResult(look.result, attempt.end, network_worked, now);
   } else {
     site->Observe(look, attempt, network_worked, now);
   }
-  NoteDowntimes(downtimes.revision() != revision, now.at);
+  if (check.saved_revision() != outage_revision)
+    SaveAfter(outage_save_pause_, true, now.at);
+  else
+    SaveAfter(kDowntimeSaveInterval, check.downtimes().revision() != downtime_revision, now.at);
   if (standalone != nullptr) return;
   if (attempt.result == Result::kOk && look.site != options_.observer_site) anchors_.NoteOutsideResponse(times.begin);
   if (look.check == kProviderCheck) provider_.Observe(look.site, attempt, look.result.rejected());
@@ -212,6 +229,8 @@ SitesSnapshot Sites::Snapshot(const Now& now) const {
     if (why) site.causes = {{.cause = why->cause, .who = site.name, .wording = why->wording}};
   }
   for (auto& check : standalone_checks_) snapshot.standalone_checks.push_back(check.Snapshot(now.at));
+  for (const CheckTracker* check : AllChecks())
+    if (const Service* outages = check->outages()) snapshot.check_outages.push_back(*outages);
   for (auto& resolver : routing_.resolvers()) snapshot.resolvers.push_back(resolver.Snapshot(now.at));
   if (!options_.wireguard.file.empty()) snapshot.wireguard = TunnelSnapshot(now);
   snapshot.mode = ModeOf(snapshot, sites_, routing_);
@@ -250,7 +269,7 @@ std::vector<const Service*> Sites::Services() const {
 
 int Sites::DetailsRevision() const {
   return failovers_.saved_revision() + reachability_.saved_revision() + name_servers_.saved_revision() +
-         downtime_revision_;
+         paced_revision_;
 }
 
 JsonObject Sites::SaveDetails(const Now& now) const {
@@ -258,12 +277,12 @@ JsonObject Sites::SaveDetails(const Now& now) const {
   details.emplace_back("phases", failovers_.Save());
   details.emplace_back("lagging_name_servers", name_servers_.Save());
   std::vector<std::pair<std::string, const Downtimes*>> downtimes = {{kTunnelsScope, &tunnel_downtimes_}};
-  for (auto& site : sites_)
-    for (auto& check : site.checks())
-      downtimes.emplace_back(ScopeOfCheck(site.name(), check.name()), &check.downtimes());
-  for (auto& check : standalone_checks_)
-    downtimes.emplace_back(ScopeOfCheck(kNoSite, check.name()), &check.downtimes());
+  const std::vector<const CheckTracker*> checks = AllChecks();
+  for (const CheckTracker* check : checks) downtimes.emplace_back(check->scope(), &check->downtimes());
   details.emplace_back("downtimes", SaveDowntimes(downtimes, now.at));
+  // The checks are not among the services, whose history would otherwise have to make way for theirs.
+  const std::size_t max_bytes = kMaxBytesOfChecks - details.back().second.text().size();
+  details.emplace_back("checks", SaveChecks(checks, max_bytes, now));
   return details;
 }
 
@@ -275,14 +294,19 @@ void Sites::RestoreDetails(JsonView file, const Now& now) {
   reachability_.Restore(file);
   reachability_.Configure(options_);
 
-  const std::optional<Instant> saved_at = SavedAt(file, now);
-  if (!saved_at) return;
-  std::map<std::string, Downtimes*, std::less<>> downtimes = {{kTunnelsScope, &tunnel_downtimes_}};
+  std::map<std::string_view, CheckTracker*> checks;
   for (auto& site : sites_)
-    for (auto& check : site.checks()) downtimes[ScopeOfCheck(site.name(), check.name())] = &check.downtimes();
-  for (auto& check : standalone_checks_) downtimes[ScopeOfCheck(kNoSite, check.name())] = &check.downtimes();
+    for (auto& check : site.checks()) checks[check.scope()] = &check;
+  for (auto& check : standalone_checks_) checks[check.scope()] = &check;
+  const std::optional<Instant> saved_at = SavedAt(file, now);
+  for (JsonView saved : file["checks"].Items()) {
+    const auto found = checks.find(saved["scope"].String().value_or(""));
+    if (found != checks.end() && !IsBuiltInCheck(found->second->name())) found->second->Restore(saved, saved_at, now);
+  }
+  if (!saved_at) return;
   for (JsonView saved : file["downtimes"].Items()) {
-    const auto found = downtimes.find(saved["scope"].String().value_or(""));
-    if (found != downtimes.end()) found->second->Restore(saved["parts"], *saved_at);
+    const std::string_view scope = saved["scope"].String().value_or("");
+    if (scope == kTunnelsScope) tunnel_downtimes_.Restore(saved["parts"], *saved_at);
+    if (checks.contains(scope)) checks.at(scope)->downtimes().Restore(saved["parts"], *saved_at);
   }
 }

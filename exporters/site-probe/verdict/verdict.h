@@ -131,8 +131,10 @@ class Sites final : public ServiceVerdict {
   void Evaluate(const Look& times, const CheckLook& look, bool network_worked, const Now& now);
   void Evaluate(const Look& times, const PathLook& look, bool network_worked, const Now& now);
   void ObserveTunnels(const WireguardLook& look, const Now& now);
-  // Has the state file written soon if a Downtimes has changed.
-  void NoteDowntimes(bool has_changed, Instant now);
+  // Has the state file written once `pause` has passed since the last such write, if something has changed.
+  void SaveAfter(Duration pause, bool has_changed, Instant now);
+  // Those of the sites, and then those of no site.
+  std::vector<const CheckTracker*> AllChecks() const;
   // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
   bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
   bool ServedByProxy() const;
@@ -158,9 +160,10 @@ class Sites final : public ServiceVerdict {
   WireguardTracker wireguard_;
   Downtimes tunnel_downtimes_;  // By peer, for those without a check.
 
-  bool has_unsaved_downtime_ = false;
-  Instant next_downtime_save_ = Instant::min();
-  int downtime_revision_ = 0;
+  Duration outage_save_pause_{};
+  Instant last_save_ = Instant::min();
+  Instant save_due_ = Instant::max();
+  int paced_revision_ = 0;
 
   Routing routing_;
   NameServers name_servers_;

@@ -9,7 +9,7 @@ namespace golden_test {
 // These common metrics apply only to services that store data, which a site does not.
 bool NeedsData(std::string_view name) {
   return name == "ha_rpo_objective_seconds" || name.starts_with("ha_last_failover_lost") ||
-         name.starts_with("ha_change_lost") || name.starts_with("ha_without_") || name == "ha_last_outage_cause_info";
+         name.starts_with("ha_change_lost") || name.starts_with("ha_without_");
 }
 
 constexpr char kMore[] = R"(
@@ -70,6 +70,7 @@ Samples Verdict() {
     for (auto* r : {"a", "b"}) Step(sites, Path(at + 1, r, "cloud"));
   }
   for (double at = 125; at < 140; at += 1) Step(sites, Check(at, "home", "public"));
+  Step(sites, Check(130, "home", "backend"));
   Step(sites, WithDetails(Check(139, "home", "backend", Reason::kStatus)));
   Step(sites, Check(139, "home", "provider", Reason::kStatus));
   Step(sites, From("10.0.0.2", Check(139, "cloud", "public")));

@@ -250,6 +250,44 @@ TEST(RepeatedOutages, ATunnelWithoutACheckIsJudgedByItsCounters) {
   EXPECT_NEAR(ShareOf(sites, 891, "site_check", "tunnel to far"), 0.4, 0.03);
 }
 
+TEST(RepeatedOutages, OfAThousandChecksKeepTheSeriesThePageAndTheStateFileBounded) {
+  constexpr int kChecks = 1000;
+  constexpr int kEnd = 7200;
+  const auto name_of = [](int i) { return "https://shop-" + std::to_string(i) + ".example.org/"; };
+  std::string config = "checks:\n";
+  for (int i = 0; i < kChecks; ++i) config += "  - {name: '" + name_of(i) + "', url: '" + name_of(i) + "'}\n";
+  std::optional<Sites> sites(std::in_place, TwoSites(config));
+  for (int at = 0; at < 60; ++at)
+    Step(*sites, Check(at, "home", "public", at / 20 == 1 ? Reason::kStatus : Reason::kPassed));
+  const int revision = sites->saved_revision();
+  // Each check has an outage of a minute in every four, and they take turns.
+  for (int at = 60; at < kEnd; at += 15)
+    for (int i = 0; i < kChecks; ++i) {
+      const Reason reason = (at / 15 + i) % 16 < 4 ? Reason::kCutBody : Reason::kPassed;
+      Step(*sites, Check(at + 0.015 * i, kNoSite, name_of(i), reason));
+    }
+  EXPECT_LE(sites->saved_revision() - revision, kEnd / 15);
+  EXPECT_LT(sites->Save(NowAt(kEnd)).size(), kMaxStateBytes);
+  const auto expect_bounded = [&] {
+    int outage_series = 0;
+    int causes = 0;
+    std::istringstream page(PageOf(*sites, kEnd));
+    for (std::string line; std::getline(page, line);) {
+      if (line.find("service=\"site_check\"") == line.npos) continue;
+      outage_series += line.starts_with("ha_last_outage_") || line.starts_with("ha_open_outage_");
+      causes += line.starts_with("ha_last_outage_cause_info");
+    }
+    EXPECT_EQ(causes, kChecks);
+    EXPECT_LE(outage_series, 8 * kChecks);
+    const Report report = ReportAt(*sites, kEnd);
+    EXPECT_LE(report.events.size() + report.strips.size(), 260u);
+    EXPECT_THAT(report.events.back().text, testing::StartsWith("home: no public service"));
+  };
+  expect_bounded();
+  Restart(sites, kEnd);
+  expect_bounded();
+}
+
 TEST(RepeatedOutages, HundredsOfFailingChecksFitIntoTheStateFile) {
   constexpr int kChecks = 300;
   std::string config = "checks:\n";
