@@ -2602,17 +2602,33 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      # A check counts if it is slow for every exporter for which it passes. Its value is 0. An exporter inside a site cannot
+      # see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteSlow
         expr: >-
           (
-            min by (namespace, env, environment, team, target_site) (
-              site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
+            (
+              min by (namespace, env, environment, team, target_site) (
+                site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
+              )
+              > on (namespace, env, environment, team) group_left ()
+                max by (namespace, env, environment, team) (site_slow_objective_seconds)
             )
-            > on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (site_slow_objective_seconds)
+            or (
+              (
+                0
+                * group by (namespace, env, environment, team, target_site, check) (
+                  site_check_cause_info{cause="slow"} and present_over_time(site_check_cause_info[89s])
+                )
+              )
+              unless on (namespace, env, environment, team, target_site, check) (
+                site_check_up == 1
+                unless on (namespace, env, environment, team, job, instance, target_site, check)
+                  site_check_cause_info{cause="slow"}
+              )
+            )
           )
-          unless (
+          unless on (namespace, env, environment, team, target_site) (
             (
               max by (namespace, env, environment, team, target_site) (
                 label_join(
@@ -2637,10 +2653,16 @@ groups:
           component: site
           site: "{{ $labels.target_site }}"
         annotations:
-          summary: "{{ $labels.target_site }}: users wait {{ $value | humanizeDuration }} for a response"
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ if $labels.check }}{{ $labels.check
+            }} is slow{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}{{ else }}users wait {{ $value |
+            humanizeDuration }} for a response{{ end }}
           description: >-
-            The site still serves the public name, but more slowly than the objective allows. site_check_phase_seconds shows
-            which phase takes the time.
+            The server still responds, but so slowly that requests may soon time out. site_check_phase_seconds shows which
+            phase takes the time.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteSlow.md{{ end }}
           dashboard_url: >-

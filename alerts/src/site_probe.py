@@ -509,14 +509,21 @@ RULES: list[Rule] = [
                 begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
+        why="A check counts if it is slow for every exporter for which it passes. Its value is 0.",
         expr="""
-            min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
-            > on () group_left () max(site_slow_objective_seconds)
+            (
+              min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
+              > on () group_left () max(site_slow_objective_seconds)
+              or 0 * group by (target_site, check) (fresh(site_check_cause_info{cause="slow"}))
+                unless on (target_site, check) (
+                  site_check_up == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"})
+            )
             unless on (target_site) site:up == 0""",
-        summary="{{ $labels.target_site }}: users wait {{ $value | humanizeDuration }} for a response",
+        summary=AT_SITE + "{{ if $labels.check }}{{ $labels.check }} is slow" + CHECK_CAUSE
+        + "{{ else }}users wait {{ $value | humanizeDuration }} for a response{{ end }}",
         description="""
-            The site still serves the public name, but more slowly than the objective allows. site_check_phase_seconds
-            shows which phase takes the time.""",
+            The server still responds, but so slowly that requests may soon time out. site_check_phase_seconds shows which
+            phase takes the time.""",
         dashboard=FAILOVER),
 
     alert(

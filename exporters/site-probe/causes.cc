@@ -79,6 +79,7 @@ const Cause kPagingCheckFails{"check_fails", "fails", "", "SiteCheckDown", Fault
 const Cause kCheckIsUnknown{"check_unknown", "has no result", "", "SiteCheckUnknown", FaultLevel::kDefect};
 const Cause kCheckFailsOften{"check_fails_often", "some attempts fail while others pass", "", "SiteCheckFailsOften",
                              FaultLevel::kDefect};
+const Cause kCheckIsSlow{"slow", "keeps taking at least half of its timeout", "", "SiteSlow", FaultLevel::kDefect};
 const Cause kDependencyFails{"dependency_fails", "reports that a dependency is down", "", "SiteDependencyDown",
                              FaultLevel::kDefect};
 const Cause kCertificateOverdue{"certificate_overdue", "a certificate is overdue for renewal", "",

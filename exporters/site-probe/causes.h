@@ -26,7 +26,7 @@ extern const Cause kActiveSiteOftenFails, kSiteOftenFails, kSiteFailsOften, kSta
     kPagingCheckOftenFails, kCheckFailsOften, kTunnelOftenDown;
 // For a check.
 extern const Cause kOtherAddressFails, kOwnNetworkFails, kPagingCheckFails, kCheckIsUnknown, kDependencyFails,
-    kCertificateOverdue;
+    kCertificateOverdue, kCheckIsSlow;
 // For the exporter's other sources.
 extern const Cause kTunnelDown, kTunnelTooNarrow, kTunnelsUnwatched, kAnchorFails, kTargetsSkipped;
 // For an authoritative name server that differs from another one.

@@ -918,6 +918,7 @@
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: beside SiteDown,
    old: "unless on (target_site) site:up == 0", new: ""}
 - {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
+- {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: site_check_up == 1, new: site_check_up}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,

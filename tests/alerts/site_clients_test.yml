@@ -155,6 +155,29 @@ tests:
               summary: "home: users wait 3s for a response"
       - {eval_time: 14m, alertname: SiteSlow}
 
+  - name: "SiteSlow: fires after five minutes for a slow check, also across one failure and beside an exporter for which it fails; b is
+      fast for another exporter, c belongs to a site that is down, and d has another cause"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_cause_info{target_site="none",check="web",cause="slow",is="it takes long",instance="x"}', values: _x4 1x30 stale}
+      - {series: 'site_check_up{target_site="none",check="web",instance="x"}', values: 1x10 0 1x50}
+      - {series: 'site_check_up{target_site="none",check="web",instance="y"}', values: 0x60}
+      - {series: 'site_check_cause_info{target_site="home",check="b",cause="slow",instance="x"}', values: 1x60}
+      - {series: 'site_check_up{target_site="home",check="b",instance="x"}', values: 1x60}
+      - {series: 'site_check_up{target_site="home",check="b",instance="y"}', values: 1x60}
+      - {series: 'site_check_cause_info{target_site="cloud",check="c",cause="slow",instance="x"}', values: 1x60}
+      - {series: 'ha_service_up{service="site",scope="cloud",instance="x"}', values: 0x60}
+      - {series: 'site_check_cause_info{target_site="none",check="d",cause="status",instance="x"}', values: 1x60}
+    alert_rule_test:
+      - {eval_time: 345s, alertname: SiteSlow}
+      - eval_time: 360s
+        alertname: SiteSlow
+        exp_alerts:
+          - exp_labels: {target_site: none, check: web, severity: warning, priority: P2, component: site, site: none}
+            exp_annotations:
+              summary: "web is slow: it takes long"
+      - {eval_time: 12m, alertname: SiteSlow}
+
   - name: "SiteVpnUnwatched: fires after five minutes for the observer whose file is old; b reads its own, c has none (missing)"
     interval: 15s
     input_series:

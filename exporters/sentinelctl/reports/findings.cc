@@ -47,7 +47,7 @@ const Finding kFindings[] = {
     {"site_check_cause_info{}",
      "{{$labels.check}}: {{$labels.is}}",
      {"SiteCheckDown", "SiteCheckFailsOften", "SiteCheckUnknown", "SiteDependencyDown", "SiteFailoverOverdue",
-      "SiteStandbyNotReady"}},
+      "SiteSlow", "SiteStandbyNotReady"}},
 };
 
 // The series has the alert's subject, and agrees with it in the other labels, such as those of the environment.

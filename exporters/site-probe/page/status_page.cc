@@ -50,7 +50,8 @@ std::optional<ReportCell> CheckProblem(const CheckSnapshot& check, const Now& no
   if (check.repeated_outages && check.up.IsYes()) return ReportCell{check.repeated_outages->WithDetail(), true};
   if (!check.causes.empty()) {
     std::vector<std::string> addresses;
-    for (auto& found : check.causes) addresses.push_back(found.who);
+    for (auto& found : check.causes)
+      if (!found.who.empty()) addresses.push_back(found.who);
     return ReportCell{std::string(check.causes.at(0).is()), !check.up.IsUnknown(), Joined(addresses)};
   }
   if (!check.last) return ReportCell{"not checked yet"};

@@ -12,6 +12,13 @@ namespace {
 constexpr char kWholeCheck[] = "";
 constexpr char kAnyPart[] = "any part";  // It also counts a dependency or a further address that fails.
 
+// A slow response adds one to the slowness of a check, and a fast one takes more away.
+constexpr int kSlownessPerFastResponse = 2;
+constexpr int kSlownessIfSlow = 4;
+constexpr int kMaxSlowness = 8;
+constexpr std::size_t kConnectPhase = 1;
+static_assert(kCheckPhases[kConnectPhase] == "connect");
+
 // Returns what fails although the check passes, or "".
 std::string FailingPartOf(const CheckResult& result) {
   const auto is_down = [](auto& dependency) { return !dependency.second; };
@@ -31,6 +38,8 @@ void CheckTracker::Configure(const std::string& site, const CheckOptions& option
   scope_ = ScopeOfCheck(site, name_);
   pages_ = options.pages;
   is_ping_ = std::holds_alternative<PingCheck>(options.what);
+  connects_in_turn_ = std::holds_alternative<TcpCheck>(options.what) && !ParseIpAddress(HostOf(options));
+  timeout_ = options.timeout;
   dependency_host_ = IsBuiltInCheck(name_) || is_ping_ ? "" : HostOf(options);
   // The board holds the next result back while the poll of a silent resolver is running.
   const Duration held_back = all.resolvers.empty() ? Duration::zero() : all.longest_path();
@@ -48,10 +57,21 @@ void CheckTracker::Configure(const std::string& site, const CheckOptions& option
 void CheckTracker::CountAttempt(const CheckLook& look, const Attempt& attempt, const Now& now) {
   certificates_.Observe(look.result, attempt.end);
   if (attempt.result != Result::kVoid) CountDowntime(look, attempt);
-  if (IsBuiltInCheck(name_))
-    failure_ratio_.Add(attempt, look.address);
-  else
-    CountOutage(look.result, failure_ratio_.Merge(attempt, kSiteOutageShare), now);
+  if (IsBuiltInCheck(name_)) return failure_ratio_.Add(attempt, look.address);
+  CountOutage(look.result, failure_ratio_.Merge(attempt, kSiteOutageShare), now);
+  CountDuration(look.result);
+}
+
+// A single failure changes nothing, so that the ticket of a check near its timeout lasts. An outage ends it.
+void CheckTracker::CountDuration(const CheckResult& result) {
+  // The wait for an address that this host cannot reach, or for a lost echo, says nothing about the server.
+  Duration took = is_ping_ ? result.wire.round_trip : result.took();
+  if (connects_in_turn_) took -= result.phases.at(kConnectPhase);
+  const int step = 2 * took >= timeout_ ? 1 : -kSlownessPerFastResponse;
+  if (result.passed()) slowness_ = std::clamp(slowness_ + step, 0, kMaxSlowness);
+  if (service_ && service_->open_outage()) slowness_ = 0;
+  const bool is_slow = slowness_ >= (is_slow_ ? 1 : kSlownessIfSlow);
+  if (std::exchange(is_slow_, is_slow) != is_slow) ++slowness_revision_;
 }
 
 // The share of downtime is in `downtimes_`, so the service gets no result for it.
@@ -83,14 +103,21 @@ const Service* CheckTracker::outages() const {
   return service_ && (service_->open_outage() || !service_->outages().empty()) ? service_.get() : nullptr;
 }
 
-int CheckTracker::saved_revision() const { return service_ ? service_->saved_revision() : 0; }
+int CheckTracker::saved_revision() const { return slowness_revision_ + (service_ ? service_->saved_revision() : 0); }
 
-std::optional<JsonValue> CheckTracker::Save(const Now& now, std::size_t most) const {
-  if (outages() == nullptr) return std::nullopt;
-  return service_->Save(now, most);
+JsonArray CheckTracker::Save(const Now& now, std::size_t most) const {
+  JsonArray items;
+  if (is_slow_) items.push_back(JsonObject{{"scope", scope_}, {"is_slow", true}});
+  if (outages() != nullptr) items.push_back(service_->Save(now, most));
+  return items;
 }
 
 void CheckTracker::Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now) {
+  if (saved["is_slow"].Bool() == true) {
+    is_slow_ = true;
+    slowness_ = kSlownessPerFastResponse;  // The file may be old, so the first response decides.
+    return;
+  }
   StartService(now).Restore(saved, saved_at ? std::optional(Seconds(now.at - *saved_at)) : std::nullopt, now);
 }
 
@@ -143,6 +170,11 @@ CheckSnapshot CheckTracker::Snapshot(Instant now) const {
   const Downtime of_whole = downtimes_.Of(kWholeCheck, now);
   const bool fails_partly =
       failing_part == kAnyPart && of_whole.frequency == Frequency::kRare && downtime.frequency != Frequency::kRare;
+  std::vector<Found> causes = Causes(now);
+  // A failing address or repeated failures have a ticket of their own, and may be what takes the time.
+  const bool has_result = !Up(now).IsUnknown();
+  if (is_slow_ && has_result && last_.Last()->failing_addresses.empty() && downtime.frequency == Frequency::kRare)
+    causes.push_back({&kCheckIsSlow});
   return {.name = name_,
           .up = Up(now),
           .last = last_.Last() ? std::optional(*last_.Last()) : std::nullopt,
@@ -155,7 +187,7 @@ CheckSnapshot CheckTracker::Snapshot(Instant now) const {
               name_ == kProviderCheck ? std::nullopt : certificates_.WarningUnixSeconds(certificate_objective_seconds_),
           .passed_unix_seconds = passed_unix_seconds_,
           .failures = failures_,
-          .causes = Causes(now),
+          .causes = std::move(causes),
           .dependency_host = dependency_host_,
           .pages = pages_,
           .is_ping = is_ping_,
@@ -175,13 +207,11 @@ JsonValue SaveChecks(const std::vector<const CheckTracker*>& checks, std::size_t
   for (std::size_t most = kKeptFacts;; most /= 2) {
     JsonArray list;
     std::size_t bytes = 0;
-    for (const CheckTracker* check : checks) {
-      std::optional<JsonValue> saved = check->Save(now, most);
-      if (!saved) continue;
-      bytes += saved->text().size() + 1;
-      if (bytes > max_bytes) break;
-      list.push_back(*std::move(saved));
-    }
+    for (auto check = checks.begin(); check != checks.end() && bytes <= max_bytes; ++check)
+      for (JsonValue& item : (*check)->Save(now, most)) {
+        bytes += item.text().size() + 1;
+        if (bytes <= max_bytes) list.push_back(std::move(item));
+      }
     if (bytes <= max_bytes || most == 1) return list;
   }
 }

@@ -68,13 +68,15 @@ class CheckTracker {
   const Service* outages() const;
   // Grows when Save() has something new.
   int saved_revision() const;
-  // Keeps the `most` newest outages. It is absent if there is nothing to remember.
-  std::optional<JsonValue> Save(const Now& now, std::size_t most) const;
+  // Returns an item for each thing to remember: that the check is slow, and its `most` newest outages.
+  JsonArray Save(const Now& now, std::size_t most) const;
+  // Takes one of those items.
   void Restore(JsonView saved, std::optional<Instant> saved_at, const Now& now);
 
  private:
   Service& StartService(const Now& now);
   void CountOutage(const CheckResult& result, Attempt attempt, const Now& now);
+  void CountDuration(const CheckResult& result);
   void CountDowntime(const CheckLook& look, const Attempt& attempt);
   std::vector<Found> Causes(Instant now) const;
 
@@ -83,6 +85,8 @@ class CheckTracker {
   std::string dependency_host_;
   bool pages_ = false;
   bool is_ping_ = false;
+  bool connects_in_turn_ = false;  // It gives each address of a name a share of the timeout.
+  Duration timeout_{};
   Duration stale_after_{};
   double certificate_objective_seconds_ = 0;
   Seen<CheckResult> last_;
@@ -96,6 +100,9 @@ class CheckTracker {
   // Most checks never fail, so the service is made at the first failure, and then gets these two attempts.
   std::unique_ptr<Service> service_;
   std::optional<Attempt> first_success_, last_success_;
+  int slowness_ = 0;  // See CountDuration().
+  bool is_slow_ = false;
+  int slowness_revision_ = 0;
 };
 
 using CheckList = NamedList<CheckTracker>;

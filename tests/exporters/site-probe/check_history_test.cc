@@ -119,7 +119,8 @@ TEST(CheckHistory, NamesTheHostToWhichARedirectHasLed) {
     ResultIn(evidence).ended_at = "https://login.example/in";
     Step(sites, evidence);
   }
-  EXPECT_THAT(ReportAt(sites, 16).events.at(0).text, HasSubstr("connection refused, after a redirect to login.example"));
+  EXPECT_THAT(ReportAt(sites, 16).events.at(0).text,
+              HasSubstr("connection refused, after a redirect to login.example"));
 }
 
 TEST(CheckHistory, CoversTheOwnChecksOfASiteButNotTheBuiltInOnes) {
