@@ -50,9 +50,10 @@ absl::StatusOr<Updates> ReadUpdates(const Prometheus& prometheus, double from, d
                                {"ha_last_failover_timestamp_seconds", "change"},
                                {"postgres_ha_last_incident_timestamp_seconds", ""}}) {
     // Only the changed values are requested, which keeps the response for a month small.
-    const auto changed = prometheus.Between(
-        from, to, kHistoryStepSeconds,
-        absl::StrFormat("%s unless %s == %s offset %ds", metric, metric, metric, kHistoryStepSeconds));
+    const std::string own = absl::StrFormat("%s{%s}", metric, kWithoutChecks);
+    const auto changed =
+        prometheus.Between(from, to, kHistoryStepSeconds,
+                           absl::StrFormat("%s unless %s == %s offset %ds", own, own, own, kHistoryStepSeconds));
     if (!changed.ok()) return changed.status();
     for (const Series& series : *changed) {
       const EventSource source = SourceOf(series, kind);

@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <cmath>
 #include <concepts>
+#include <iterator>
 #include <limits>
 
 #include "common/pages/report_parts.h"
+#include "exporters/sentinelctl/reports/checks.h"
 
 namespace sentinelctl {
 namespace {
@@ -49,7 +51,9 @@ absl::StatusOr<std::vector<Outage>> LastReportedOutages(const Prometheus& promet
   if (scraped->empty()) return absl::FailedPreconditionError(kNoExporterData);
   const auto series = prometheus.At(scraped->front().last_time(), kOutageQuery);
   if (!series.ok()) return series.status();
-  return OutagesIn(*series);
+  auto outages = OngoingCheckOutages(prometheus, scraped->front().last_time());
+  if (outages.ok()) std::ranges::move(OutagesIn(*series), std::back_inserter(*outages));
+  return outages;
 }
 
 // Returns the approximate time of the last major event, or of the last minor one if there is no other.
@@ -67,8 +71,12 @@ absl::StatusOr<double> LastEventTime(const Prometheus& prometheus, double since,
     std::optional<double>& last = IsMajor(outage) ? major : minor;
     last = std::max(last.value_or(0), outage.end);
   }
-  if (!major && !minor) return absl::NotFoundError(kNoIncident);
-  return major ? *major : *minor;
+  if (major) return *major;
+  const auto of_check = EndOfLastCheckOutage(prometheus, from, to);
+  if (!of_check.ok()) return of_check.status();
+  if (*of_check >= since) minor = std::max(minor, *of_check);
+  if (!minor) return absl::NotFoundError(kNoIncident);
+  return *minor;
 }
 
 // Returns the paging alerts, and those for long-lost redundancy.
@@ -110,6 +118,8 @@ std::vector<Outage> OutagesAround(const Outage& first, const std::vector<Outage>
 }
 
 bool IsAlertOf(const Alert& alert, const Outage& outage) {
+  if (IsOfCheck(outage))
+    return alert.begin <= outage.end + kSameIncidentSeconds && alert.end >= outage.start && IsAbout(alert, outage);
   // A link that breaks often takes a resolver or a standby site along, whose outage must not hide it.
   if (alert.name == "SiteLinkDown" && !IsMajor(outage)) return false;
   const auto component = alert.labels.find("component");
@@ -127,14 +137,19 @@ std::pair<const T*, double> Nearest(const std::vector<T>& items, DistanceOf dist
 }
 
 // Chooses the nearest or latest outage or page. Parts of services, and alerts that have fired for long, rank lower.
+// A check that has not paged ranks lowest.
 Incident ChooseIncident(const std::vector<Outage>& outages, std::vector<Alert> pages, std::optional<double> at) {
+  const bool any_page = !pages.empty();
   std::erase_if(pages, [&](auto& page) {
     return std::any_of(outages.begin(), outages.end(), [&](auto& outage) { return IsAlertOf(page, outage); });
   });
   const bool any_major = std::any_of(outages.begin(), outages.end(), IsMajor);
   const auto [outage, to_outage] = Nearest(outages, [&](const Outage& one) {
-    if (!at) return any_major && !IsMajor(one) ? kNever : -one.start;
-    return Distance(one.start, one.end, *at) + (IsWholeService(one.service, one.scope) ? 0 : kAlertDelaySeconds);
+    const bool is_detail = IsOfCheck(one) && !one.has_paged;
+    if (!at) return (any_major && !IsMajor(one)) || (any_page && is_detail) ? kNever : -one.start;
+    const bool is_part = !IsWholeService(one.service, one.scope) && !one.has_paged;
+    return Distance(one.start, one.end, *at) + (is_part ? kAlertDelaySeconds : 0) +
+           (is_detail ? kSameIncidentSeconds : 0);
   });
   const auto [page, to_page] = Nearest(pages, [&](const Alert& one) {
     if (!at) return -one.begin;
@@ -151,8 +166,10 @@ Incident ChooseIncident(const std::vector<Outage>& outages, std::vector<Alert> p
 }
 
 void AddEarlierOutages(const std::vector<Outage>& all, Incident& incident) {
+  const double begin = incident.Begin();
   for (const Outage& outage : all) {
-    const bool lasted = outage.start < incident.Begin() - kSameIncidentSeconds && outage.end > incident.Begin();
+    if (IsOfCheck(outage) && !outage.has_paged) continue;  // Of many checks, some are always down.
+    const bool lasted = outage.start < begin - kSameIncidentSeconds && outage.end > begin;
     const bool listed = std::any_of(incident.outages.begin(), incident.outages.end(),
                                     [&](auto& own) { return own.Name() == outage.Name(); });
     if (outage.was_down && lasted && !listed) incident.earlier.push_back(outage);
@@ -162,7 +179,13 @@ void AddEarlierOutages(const std::vector<Outage>& all, Incident& incident) {
 }  // namespace
 
 bool IsMajor(const Outage& outage) {
-  return !outage.was_down || IsWholeService(outage.service, outage.scope) || outage.service == "postgres_rw";
+  return !outage.was_down || IsWholeService(outage.service, outage.scope) || outage.service == "postgres_rw" ||
+         outage.has_paged;
+}
+
+bool IsAbout(const Alert& alert, const Outage& outage) {
+  if (!IsOfCheck(outage)) return alert.subject == outage.scope;
+  return outage.scope == alert.subject + "/" + LabelOf(alert.labels, "check");
 }
 
 double Incident::Begin() const {
@@ -206,6 +229,13 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   if (!latest.ok() && !absl::IsFailedPrecondition(latest.status())) return latest.status();
   for (const Outage& outage : latest.value_or(std::vector<Outage>()))
     if (outage.ongoing) outages->push_back(outage);
+  // Too many outages of checks must not prevent the report on a database.
+  const auto of_checks = CheckOutagesBetween(prometheus, from, to);
+  if (of_checks.ok()) outages->insert(outages->end(), of_checks->begin(), of_checks->end());
+  std::ranges::stable_sort(*outages, {}, &Outage::start);
+  for (Outage& outage : *outages)
+    outage.has_paged =
+        IsOfCheck(outage) && std::ranges::any_of(*pages, [&](auto& page) { return IsAlertOf(page, outage); });
   const auto behind_link = TakeOutagesBehindLinks(prometheus, now, *outages, *pages);
   if (!behind_link.ok()) return behind_link.status();
   std::erase_if(*outages, [&](const Outage& outage) { return outage.end < since; });
@@ -214,6 +244,7 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   Incident incident = ChooseIncident(*outages, *pages, at);
   if (incident.outages.empty() && incident.pages.empty()) {
     if (!latest.ok()) return latest.status();
+    if (!of_checks.ok()) return of_checks.status();
     return absl::NotFoundError(at ? "no incident within a day after " + UtcText(*at, "%F %T UTC") : kNoIncident);
   }
   incident.reported = now;
@@ -221,7 +252,7 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
   for (const Outage& outage : *behind_link)
     if (outage.start <= incident.End() && outage.end >= incident.Begin()) incident.behind_link.push_back(outage);
   if (const absl::Status status = AddIncidentDetails(prometheus, *outages, incident); !status.ok()) return status;
-  incident.partial = prometheus.partial();
+  incident.partial = of_checks.ok() ? prometheus.partial() : std::string(of_checks.status().message());
   return incident;
 }
 

@@ -92,10 +92,15 @@ inline constexpr double kSameIncidentSeconds = 120;
 inline constexpr double kAlertDelaySeconds = 900;
 // Has a result while any exporter is scraped.
 inline constexpr char kAnyExporterQuery[] =
-    R"(count({__name__=~"ha_look_interval_seconds|backup_deadline_timestamp_seconds|ha_service_up"}))";
+    R"(count({__name__=~"ha_look_interval_seconds|backup_deadline_timestamp_seconds|ha_service_up|)"
+    R"(site_down_objective_seconds"}))";
 
-// Whether the event alone is an incident. The outage of a read port or of one Pi-hole is not.
+// Whether the event alone is an incident. The outage of a read port or of one Pi-hole is not, nor that of a check
+// that has not paged.
 bool IsMajor(const Outage& outage);
+
+// Whether the alert names the service or the check that had this outage.
+bool IsAbout(const Alert& alert, const Outage& outage);
 
 Document ReportOf(const Incident& incident);
 

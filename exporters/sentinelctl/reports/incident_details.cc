@@ -62,13 +62,15 @@ absl::Status AddAlerts(const Prometheus& prometheus, const std::vector<Outage>& 
 // Outages that are minutes apart are separate incidents, but their alert begins only once. Those of a single site
 // have the alerts of its other faults.
 absl::Status AddRepetition(const Prometheus& prometheus, Incident& incident) {
-  const auto firing =
-      AlertsFiringAt(prometheus, incident.Begin(), incident.reported,
-                     absl::StrFormat(R"(alertname=~"%s|SiteRequestsFail|SiteStandbyNotReady")", kRepeatedOutageAlerts));
+  const auto firing = AlertsFiringAt(
+      prometheus, incident.Begin(), incident.reported,
+      absl::StrFormat(R"(alertname=~"%s|SiteRequestsFail|SiteStandbyNotReady|SiteCheckDown")", kRepeatedOutageAlerts));
   if (!firing.ok()) return firing.status();
   for (const Alert& alert : *firing) {
     const bool is_listed = std::ranges::count(incident.alerts, alert.labels, &Alert::labels) > 0;
-    const bool has_outage = std::ranges::count(incident.outages, alert.subject, &Outage::scope) > 0;
+    const bool has_outage = std::ranges::any_of(incident.outages, [&](auto& outage) {
+      return IsAbout(alert, outage) && IsOfCheck(outage) == alert.labels.contains("check");
+    });
     if (!is_listed && has_outage && Concerns(alert, incident)) incident.repetition.push_back(alert);
   }
   MergeDuplicateAlerts(incident.repetition);
@@ -132,6 +134,7 @@ std::string CausesQuery(const Outage& outage, int seconds) {
 
 absl::Status AddCauses(const Prometheus& prometheus, Incident& incident) {
   for (Outage& outage : incident.outages) {
+    if (IsOfCheck(outage)) continue;                // It has been read with its cause.
     const double delay = outage.was_down ? 0 : 60;  // The cause of a change without an outage appears later.
     const int seconds = static_cast<int>(outage.end - outage.start + delay) + 15;
     const auto causes = prometheus.At(outage.end + delay, CausesQuery(outage, seconds));

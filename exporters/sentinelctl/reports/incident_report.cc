@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <tuple>
 
 #include "absl/strings/str_format.h"
 
@@ -28,6 +29,8 @@ const std::set<std::pair<std::string_view, std::string_view>> kOutageAlerts = {
     {"PostgresWriteRouteReadOnly", "postgres_rw"},
     {"RedisNoMaster", "redis"},
     {"RedisWriteRouteDown", "redis_rw"},
+    {"SiteCheckDown", kServiceOfChecks},
+    {"SiteDependencyDown", kServiceOfChecks},
     {"SiteDown", "site"},
     {"SiteUnreachable", "site"},
     {"SitesDown", "site"}};
@@ -76,11 +79,12 @@ std::string AlertTextWithoutFindings(const Alert& alert) {
 // Whether the alert only keeps firing after the end of the outage that it reports. An outage that has recurred may come
 // again at any moment.
 bool OutlastsOutage(const Alert& alert, const Incident& incident) {
+  if (std::ranges::count(incident.repetition, alert.labels, &Alert::labels) > 0) return false;
   std::optional<double> end;
   std::set<std::string> seen;
   for (const Outage& outage : incident.outages) {
     const bool is_its_outage = kOutageAlerts.contains({alert.name, outage.service}) && outage.was_down &&
-                               (alert.subject.empty() || alert.subject == outage.scope);
+                               (alert.subject.empty() || IsAbout(alert, outage));
     if (!is_its_outage) continue;
     const bool has_recurred = !seen.insert(outage.Name()).second;
     if (outage.ongoing || has_recurred || incident.down_again.contains(outage.Name())) return false;
@@ -107,7 +111,7 @@ std::string OngoingText(const std::vector<Outage>& outages) {
   return Join(names, ", ");
 }
 
-// `main` begins with the longest outage.
+// `main` begins with the most important outage.
 std::string TitleOf(const Incident& incident, const std::vector<Outage>& main) {
   if (const auto& lost = incident.lost_site)
     return "Site " + lost->name + UtcText(lost->begin, " was lost on %-d %B %Y");
@@ -434,7 +438,10 @@ Document ReportOf(const Incident& incident) {
     (is_service && !outage.lost_with_site ? main : parts).push_back(outage);
   }
   if (main.empty()) main.swap(parts);
-  std::stable_sort(main.begin(), main.end(), [](auto& a, auto& b) { return a.Seconds() > b.Seconds(); });
+  // The outage of a site explains those of its checks, and a check that has paged matters more than another.
+  std::ranges::stable_sort(main, std::greater(), [](const Outage& outage) {
+    return std::tuple(!IsOfCheck(outage), outage.has_paged, outage.Seconds());
+  });
 
   Document document(TitleOf(incident, main));
   if (!incident.environment.empty()) document.Paragraph({"Environment: " + incident.environment + "."});

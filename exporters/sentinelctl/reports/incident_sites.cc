@@ -65,7 +65,9 @@ void BlameLostSite(const LostSite& lost, const std::vector<Series>& presences, O
   std::set<std::string> sites;
   for (const Series& series : presences)
     if (IsOfDatabase(series, outage)) sites.insert(series.Label("gone"));
-  const bool is_other_site = outage.service == "site" && outage.scope != "all" && outage.scope != lost.name;
+  const bool is_other_site = IsOfCheck(outage)
+                                 ? !outage.scope.starts_with(lost.name + "/")
+                                 : outage.service == "site" && outage.scope != "all" && outage.scope != lost.name;
   const bool depends_on_site = sites.contains(lost.name) || (outage.service.starts_with("site") && !is_other_site);
   if (!depends_on_site || std::abs(outage.start - lost.begin) > kSameIncidentSeconds) return;
   outage.causes = {"the loss of site " + lost.name};

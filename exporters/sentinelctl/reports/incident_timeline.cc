@@ -36,7 +36,9 @@ std::vector<TimelineEntry> TimelineOf(const Incident& incident) {
       entries.push_back({outage.start, prefix + ChangeText(outage.change)});
       continue;
     }
-    entries.push_back({outage.start, prefix + "the outage begins"});
+    // Beside the outage of a service, this is the only place for the cause of a check's.
+    const std::string cause = IsOfCheck(outage) && !outage.causes.empty() ? "; cause: " + outage.causes.front() : "";
+    entries.push_back({outage.start, prefix + "the outage begins" + cause});
     AddPhaseEntries(outage, entries);
     if (!outage.change.kind.empty()) entries.push_back({outage.change.time, prefix + outage.change.to + " is active"});
     if (!outage.ongoing) entries.push_back({outage.end, prefix + "the outage ends"});

@@ -7,6 +7,7 @@
 
 #include "common/pages/report_parts.h"
 #include "common/text/json_writer.h"
+#include "exporters/sentinelctl/reports/checks.h"
 #include "exporters/sentinelctl/reports/incident.h"
 
 namespace sentinelctl {
@@ -82,6 +83,22 @@ absl::Status AddOutages(const Prometheus& prometheus, Month& month) {
   return absl::OkStatus();
 }
 
+// It adds nothing if it fails, because a check without its outages would seem to have been up.
+absl::Status AddChecks(const Prometheus& prometheus, Month& month) {
+  const Period& period = month.period;
+  const auto monitored = MonitoredSecondsOfChecks(prometheus, period.from, period.to);
+  if (!monitored.ok() || monitored->empty()) return monitored.status();
+  const auto finished = CheckOutagesBetween(prometheus, period.from, period.to);
+  const auto ongoing = finished.ok() ? OngoingCheckOutages(prometheus, period.to) : finished;
+  if (!ongoing.ok()) return ongoing.status();
+  for (auto& [scope, seconds] : *monitored)
+    AddMonitoredSeconds(period, seconds, ServiceIn(month, kServiceOfChecks, scope));
+  month.outages.insert(month.outages.end(), finished->begin(), finished->end());
+  month.outages.insert(month.outages.end(), ongoing->begin(), ongoing->end());
+  std::ranges::stable_sort(month.outages, {}, &Outage::start);
+  return absl::OkStatus();
+}
+
 // The list of outages lacks those that follow each other closely, so the report says when there were such.
 absl::Status AddRepetitions(const Prometheus& prometheus, Month& month) {
   const auto firing =
@@ -135,7 +152,10 @@ absl::StatusOr<Month> ReadMonth(const Prometheus& prometheus, const Period& peri
   Month month{period};
   for (const auto add : {AddServices, AddEarlierSums, AddOutages, AddRepetitions, AddDrills})
     if (const absl::Status status = add(prometheus, month); !status.ok()) return status;
-  month.partial = prometheus.partial();
+  // Too many outages of checks must not prevent the report on the other services.
+  const absl::Status checks = AddChecks(prometheus, month);
+  if (!checks.ok() && month.services.empty()) return checks;
+  month.partial = checks.ok() ? prometheus.partial() : "the checks are left out: " + std::string(checks.message());
   return month;
 }
 

@@ -11,6 +11,7 @@ namespace sentinelctl {
 namespace {
 
 constexpr double kNegligibleGapSeconds = 600;  // Two steps of the query that measures the monitored time.
+constexpr std::ptrdiff_t kMaxListedCheckOutages = 500;
 
 struct Availability {
   double down_seconds;
@@ -79,14 +80,21 @@ void AddOutageTable(const Month& month, Document& document) {
     document.Paragraph({"The list and the totals lack very short failures, and have at most one outage a minute."});
   if (month.outages.empty())
     return document.Paragraph({month.repetition_seconds.empty() ? "None." : "None was measured."});
+  std::ptrdiff_t unlisted = std::ranges::count_if(month.outages, IsOfCheck) - kMaxListedCheckOutages;
+  if (unlisted > 0)
+    document.Paragraph({absl::StrFormat(
+        "The list has the last %d outages of checks. The totals and the CSV include all.", kMaxListedCheckOutages)});
   std::vector<std::vector<Line>> rows;
-  for (const Outage& outage : month.outages)
+  for (const Outage& outage : month.outages) {
+    if (IsOfCheck(outage) && unlisted-- > 0) continue;
     rows.push_back({{UtcText(outage.start, "%-d %B %T")},
                     {outage.Name()},
                     {Span(outage.DurationText(), "", outage.ongoing)},
                     {ChangeSummary(outage.change)},
-                    {outage.change.lost ? InWords(*outage.change.lost) : ""}});
-  document.Table({"start (UTC)", "service", "duration", "change", "data loss"}, rows);
+                    {outage.change.lost ? InWords(*outage.change.lost) : ""},
+                    {Join(outage.causes, "; ")}});
+  }
+  document.Table({"start (UTC)", "service", "duration", "change", "data loss", "cause"}, rows);
 }
 
 void AddDrillTable(const Month& month, Document& document) {
@@ -119,6 +127,7 @@ struct CsvRow {
   std::string change = {};
   std::string result = {};
   std::optional<double> lost_seconds = {};
+  std::string cause = {};
 };
 
 std::string CsvLine(const CsvRow& row, const Month& month) {
@@ -126,7 +135,7 @@ std::string CsvLine(const CsvRow& row, const Month& month) {
   const bool plain_change = row.change.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string::npos;
   return Join({row.kind, CsvQuoted(WithEnvironment(row.name, month)), UtcText(row.start, "%FT%TZ"), number(row.seconds),
                number(row.low_seconds), number(row.high_seconds), plain_change ? row.change : CsvQuoted(row.change),
-               row.result, number(row.lost_seconds)},
+               row.result, number(row.lost_seconds), row.cause.empty() ? "" : CsvQuoted(row.cause)},
               ",") +
          "\n";
 }
@@ -149,7 +158,7 @@ std::vector<CsvRow> CsvRows(const Month& month, double target) {
   for (const Outage& outage : month.outages)
     rows.push_back({"outage", outage.service + " " + outage.scope, outage.start, outage.Seconds(), outage.low_seconds,
                     outage.high_seconds, outage.change.kind, outage.ongoing ? "goes on" : "over",
-                    outage.change.lost.value_or(Loss()).seconds});
+                    outage.change.lost.value_or(Loss()).seconds, Join(outage.causes, "; ")});
   for (const DrillResult& drill : month.drills)
     rows.push_back({.kind = "drill",
                     .name = drill.name,
@@ -172,7 +181,7 @@ Document ReportOf(const std::vector<Month>& months, double target) {
 }
 
 std::string ToCsv(const std::vector<Month>& months, double target) {
-  std::string text = "kind,name,start,seconds,low_seconds,high_seconds,change,result,lost_seconds\n";
+  std::string text = "kind,name,start,seconds,low_seconds,high_seconds,change,result,lost_seconds,cause\n";
   for (const Month& month : months)
     for (const CsvRow& row : CsvRows(month, target)) text += CsvLine(row, month);
   return text;

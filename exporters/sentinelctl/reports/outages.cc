@@ -135,7 +135,8 @@ std::vector<Outage> PastEventsOf(const ServiceView& view) {
 }
 
 std::optional<Outage> OngoingOutageOf(const ServiceView& view, double clock_offset) {
-  if (view.up != 0 || (!view.open_seconds && !view.open_start)) return std::nullopt;
+  const bool is_down = view.up == 0 || IsOfCheck(view.last);  // A check has no ha_service_up.
+  if (!is_down || (!view.open_seconds && !view.open_start)) return std::nullopt;
   Outage open{view.last.service, view.last.scope, view.last.target};
   // The timestamp is exact however old the sample is. Older exporters have only the timestamp.
   open.start = view.open_start ? *view.open_start - clock_offset : view.queried - *view.open_seconds;
@@ -152,6 +153,9 @@ bool IsSameEvent(const Outage& outage, const Outage& known) {
                                         : kBetweenExportersSeconds;
   const bool overlaps = outage.start - margin <= known.end && known.start <= outage.end + margin;
   if (known.service != outage.service || known.scope != outage.scope || !overlaps) return false;
+  // A check is polled so seldom that the margin may reach its next outage.
+  if (IsOfCheck(outage) && known.target == outage.target)
+    return std::abs(outage.start - known.start) <= kWithinExporterSeconds;
   if (outage.was_down) return true;
   const Change& change = outage.change;
   if (change.to.empty() && known.change.kind != change.kind) return false;
@@ -185,6 +189,7 @@ std::string ServiceName(const std::string& service, const std::string& scope) {
   if (service == "redis") return "Redis " + scope;
   if (service == "site") return all ? "Users" : "Site " + scope;
   if (service == "site_path") return "Clients of the resolver " + scope;
+  if (service == kServiceOfChecks) return ScopeInWords(service, scope);
   if (service == "dns") return all ? "DNS" : "Pi-hole " + scope;
   if (service == "dns_route") return "DNS address " + scope;
   return service + " " + scope;

@@ -41,6 +41,7 @@ struct Outage {
   bool only_filtering = false;  // For DNS: names were resolved throughout, but not blocked.
   Change change = {};
   std::vector<std::string> causes = {};  // "pg1: the disk is full"
+  bool has_paged = false;                // For a check. Only FindIncident() sets it.
   bool lost_with_site = false;           // All servers of the service are on a site that was lost.
 
   std::string Name() const { return ServiceName(service, scope); }
@@ -49,11 +50,20 @@ struct Outage {
   std::string DurationText() const;
 };
 
+// The label `service` of site-probe's checks. Their scope is "SITE/CHECK".
+inline constexpr char kServiceOfChecks[] = "site_check";
+inline bool IsOfCheck(const Outage& outage) { return outage.service == kServiceOfChecks; }
+
+// These matchers leave the checks to checks.h.
+inline constexpr char kWithoutChecks[] = R"(service!="site_check",exported_service!="site_check")";
+inline constexpr char kClockOffsetQuery[] =
+    R"(label_replace(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds), )"
+    R"("__name__", "ahead_seconds", "", ""))";
 // Selects the series that the functions below read.
-inline constexpr char kOutageQuery[] =
+inline const std::string kOutageQuery =
     R"({__name__=~"ha_last_outage_.*|ha_last_failover_.*|ha_r[tp]o_objective_seconds|.+_last_failover_phase_seconds|)"
-    R"(postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up"} or label_replace()"
-    R"(sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds), "__name__", "ahead_seconds", "", ""))";
+    R"(postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up",)" +
+    std::string(kWithoutChecks) + "} or " + kClockOffsetQuery;
 
 // Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage
 // that lost writes or were not planned.

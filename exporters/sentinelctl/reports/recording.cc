@@ -90,7 +90,8 @@ absl::StatusOr<std::map<std::string, Series>> FindTargets(const Prometheus& prom
   const auto exporters = prometheus.Between(
       begin - 3600, end, 4 * kScrapeSeconds,
       "count by (job, instance, service, exported_service, backup) "
-      R"(({__name__=~"ha_look_interval_seconds|ha_service_up|backup_(deadline_timestamp|retention_objective)_seconds"}))");
+      R"(({__name__=~"ha_look_interval_seconds|ha_service_up|backup_(deadline_timestamp|retention_objective)_seconds"}))"
+      R"( or label_replace(count by (job, instance) (site_down_objective_seconds), "service", "site", "", ""))");
   if (!exporters.ok()) return exporters.status();
   std::map<std::string, std::set<Labels>> candidates;
   for (const Series& series : *exporters)

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "common/text/strings.h"
 #include "exporters/sentinelctl/command.h"
 #include "exporters/sentinelctl/environment.h"
 #include "exporters/sentinelctl/reports/incident.h"
@@ -68,7 +69,10 @@ absl::StatusOr<std::vector<EnvironmentClient>> ConnectToEnvironments(const Comma
   if (const auto reached = client(kConnectTimeout).At(to, "vector(1)"); !reached.ok()) return reached.status();
   Prometheus prometheus = client(kReportTimeout);
   if (const absl::Status status = prometheus.IgnoreForeignTargets(from, to); !status.ok()) return status;
-  const std::string query = InventoryQuery(command.kept_labels);
+  // An exporter with only checks has no service. All its checks count as one.
+  const std::string query = InventoryQuery(command.kept_labels) + " or count by (" +
+                            Join({command.kept_labels.begin(), command.kept_labels.end()}, ", ") +
+                            ") (site_down_objective_seconds unless on (job, instance) ha_look_interval_seconds)";
   auto inventory = prometheus.At(to, query);
   if (!inventory.ok()) return inventory.status();
   const auto earlier = prometheus.Between(from, to, std::max(300.0, std::ceil((to - from) / 2000)), query);

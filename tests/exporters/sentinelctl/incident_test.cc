@@ -85,6 +85,19 @@ TEST(Incident, GivesTheCauseOfAnOutageBetweenTwoScrapes) {
   EXPECT_THAT(MarkdownOf({OutagesIn(all)}), HasSubstr("Cause: pg1: the disk is full."));
 }
 
+TEST(Incident, OfACheckIsOverAlthoughItsPageKeepsFiring) {
+  Incident incident{{{kServiceOfChecks, "none/web", {}, kStart, kStart + 200, 190, 200, 210}}};
+  incident.reported = kStart + 290;
+  const Alert page{"SiteCheckDown", "P1", "none", kStart + 130, incident.reported, true, "", {{"check", "web"}}};
+  incident.alerts = {page};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("The incident ended"));
+  incident.alerts[0].labels["check"] = "wiki";
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("The incident is not resolved"));
+  incident.alerts.clear();
+  incident.repetition = {page};
+  EXPECT_THAT(MarkdownOf(incident), HasSubstr("The incident is not resolved")) << "it fails again and again";
+}
+
 TEST(Incident, ListsABlockedApplicationBesideTheFailoverThatFollowed) {
   auto all = Failover("a:1", 27.4);
   const Labels clients = {{"service", "postgres_clients"}};

@@ -31,7 +31,7 @@ TEST(Month, ComparesAvailabilityWithTheTarget) {
   EXPECT_THAT(
       text,
       HasSubstr(
-          "| 1 December 00:01:40 | PostgreSQL orders | 60.0 s (59.9 s to 60.1 s) | failover from pg1 to pg2 | |\n"));
+          "| 1 December 00:01:40 | PostgreSQL orders | 60.0 s (59.9 s to 60.1 s) | failover from pg1 to pg2 | | |\n"));
   EXPECT_THAT(text, HasSubstr("| restore | passed | 42.0 s | 1 h |"));
   month.services[0].scope = "a|b";
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("| PostgreSQL a\\|b | "));
@@ -40,9 +40,9 @@ TEST(Month, ComparesAvailabilityWithTheTarget) {
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("**exceeded by 6 min 21 s**"));
   const std::string csv = ToCsv({month}, 0.999);
   EXPECT_THAT(csv,
-              HasSubstr("\noutage,\"postgres orders\",2025-12-01T00:01:40Z,60.000,59.900,60.100,failover,over,\n"));
-  EXPECT_THAT(csv, HasSubstr("\ndown,\"postgres orders\",2025-12-01T00:00:00Z,3060.000,,,,,\n"));
-  EXPECT_THAT(csv, HasSubstr("\ndrill,\"restore\",2025-12-02T00:00:00Z,42.000,,,,passed,3600.000\n"));
+              HasSubstr("\noutage,\"postgres orders\",2025-12-01T00:01:40Z,60.000,59.900,60.100,failover,over,,\n"));
+  EXPECT_THAT(csv, HasSubstr("\ndown,\"postgres orders\",2025-12-01T00:00:00Z,3060.000,,,,,,\n"));
+  EXPECT_THAT(csv, HasSubstr("\ndrill,\"restore\",2025-12-02T00:00:00Z,42.000,,,,passed,3600.000,\n"));
 }
 
 // An outage at the turn of the month is split, and an ongoing one counts until now.
@@ -54,6 +54,23 @@ TEST(Month, CountsOnlyTheDowntimeWithinThePeriod) {
   const Month month = December({Down(kFirst - 50, 60), open});
   EXPECT_NEAR(DownSeconds(month, month.services[0], false), 10 + kDay, 1e-6);
   EXPECT_THAT(ReportOf({month}, 0.999).markdown(), HasSubstr("**1 d so far**"));
+}
+
+TEST(Month, ListsOnlyTheLastOutagesOfChecksAndCountsAll) {
+  Month month = December({Down(kFirst, 60)});
+  month.services.push_back({kServiceOfChecks, "none/web", 31 * kDay});
+  for (int i = 0; i < 600; ++i) {
+    Outage& outage = month.outages.emplace_back(Down(kFirst + 3600 * i, 6));
+    outage.service = kServiceOfChecks;
+    outage.scope = "none/web";
+    outage.causes = {"cause " + std::to_string(i)};
+  }
+  const std::string text = ReportOf({month}, 0.999).markdown();
+  EXPECT_THAT(text, HasSubstr("| Check web | **99.866 %** | 1 h |"));
+  EXPECT_THAT(text, HasSubstr("| 1 December 00:00:00 | PostgreSQL orders |"));
+  EXPECT_THAT(text, HasSubstr("| cause 100 |"));
+  EXPECT_THAT(text, testing::Not(HasSubstr("| cause 99 |")));
+  EXPECT_THAT(ToCsv({month}, 0.999), HasSubstr(",over,,\"cause 99\"\n"));
 }
 
 TEST(Month, IncludesSumsFromBeyondRetention) {

@@ -1,0 +1,24 @@
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "exporters/sentinelctl/reports/outages.h"
+
+// The history of site-probe's checks. There may be thousands, so the number of queries does not depend on them or on
+// their outages. Times are Unix seconds.
+
+namespace sentinelctl {
+
+// Returns the outages that ended in the period, in order, unless another exporter saw the check pass meanwhile.
+absl::StatusOr<std::vector<Outage>> CheckOutagesBetween(const Prometheus& prometheus, double from, double to);
+// Returns the outages that last at `time` for every exporter that can judge the check.
+absl::StatusOr<std::vector<Outage>> OngoingCheckOutages(const Prometheus& prometheus, double time);
+// The period must be a number of whole days.
+absl::StatusOr<std::optional<double>> EndOfLastCheckOutage(const Prometheus& prometheus, double from, double to);
+// Returns for how long an exporter knew the state of each check, by its scope.
+absl::StatusOr<std::map<std::string, double>> MonitoredSecondsOfChecks(const Prometheus& prometheus, double from,
+                                                                       double to);
+
+}  // namespace sentinelctl
