@@ -1,5 +1,6 @@
 """Set-ups of sites and checks from public incident reports, each beside a healthy one that looks like it."""
 import itertools
+import subprocess
 import threading
 import time
 from typing import Any
@@ -229,12 +230,93 @@ def site_healthy_provider_url_closed(scene: Scene) -> None:
     scene.exporter.reload(sites.config | quick)
 
 
-@setup(seconds=30, quiet="SiteCheckDown SiteDependencyDown")
+@setup(seconds=90, quiet="SiteCheckDown SiteDependencyDown SiteSlow")
 def site_healthy_slow_page(scene: Scene) -> None:
     """A page with a paging check takes three seconds."""
     web = scene.machine("web")
-    add_site(web, "timeout tarpit 3s", "http-request tarpit deny_status 200")
+    add_site(web, *takes(3))
     scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/", "page": True}]})
+
+
+def takes(seconds: float) -> tuple[str, str]:
+    return f"timeout tarpit {seconds * 1000:.0f}ms", "http-request tarpit deny_status 200"
+
+
+@setup(warns="SiteSlow", cause="slow", says="shop is slow: keeps taking at least half", quiet="SiteNeedsAttention")
+def site_incident_check_slow(scene: Scene) -> None:
+    """A page with a paging check slows down to eight seconds."""
+    web = scene.machine("web")
+    add_site(web)
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/", "page": True}]})
+    add_site(web, *takes(8))
+
+
+@setup(seconds=10, quiet="SiteSlow")
+def site_healthy_check_fast_again(scene: Scene) -> None:
+    """A page has been slow, and is repaired."""
+    web = scene.machine("web")
+    add_site(web, *takes(1.2))
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/", "interval": "3s", "timeout": "2s"}]})
+
+    def is_active() -> bool:
+        return any(alert.name == "SiteSlow" for alert in scene.alerts())
+
+    until("the ticket is on its way", is_active, 150, pause=2)
+    add_site(web)
+    until("the ticket has ended", lambda: not is_active(), 150, pause=2)
+
+
+def restart(scene: Scene) -> None:
+    scene.exporter.stop()
+    scene.exporter.start()
+
+
+@setup(seconds=10, may_page="SiteCheckDown", quiet="SiteRtoMissed ServiceFailsOften SiteCheckFailsOften SiteNeedsAttention")
+def site_incident_check_history(scene: Scene) -> None:
+    """A paging check returns 502 until it pages. Its outage is reported afterwards, although the exporter has restarted twice."""
+    web = scene.machine("web")
+    add_site(web)
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/", "page": True}]})
+    began = time.time()
+    add_site(web, "http-request return status 502")
+    until("the outage is open", lambda: scene.exporter.scrape().all("ha_open_outage_seconds"), 90, pause=1)
+    restart(scene)
+    until("the check pages", lambda: any(alert.is_firing for alert in scene.alerts() if alert.name == "SiteCheckDown"), 300, pause=2)
+    add_site(web)
+    seconds = time.time() - began
+    until("the outage has ended", lambda: scene.exporter.scrape().all("ha_last_outage_seconds"), 90, pause=1)
+    restart(scene)
+    page = scene.exporter.scrape()
+    assert page.get("ha_last_outage_low_seconds") <= seconds <= page.get("ha_last_outage_high_seconds") + 1, seconds
+    until("Prometheus has the outage", lambda: scene.prometheus.query("ha_last_outage_seconds and on () site_check_up"), 90, pause=1)
+    texts = [scene.exporter.get("/")]
+    for command in ("incident", "month"):
+        words = [f"{scene.network.build}/sentinelctl", command, "--prometheus", scene.prometheus.address]
+        texts.append(subprocess.run(words, check=True, capture_output=True, text=True).stdout)
+        scene.observer.write(command + ".log", texts[-1])
+    start = time.strftime("%T", time.gmtime(page.get("ha_last_outage_start_timestamp_seconds")))
+    for text in texts:
+        assert all(part in text for part in ("Check shop", start, "unexpected HTTP status (502)")), text
+    assert "The incident ended" in texts[1], texts[1]
+
+
+@setup(seconds=30, quiet="SiteCheckUnknown SiteDependencyDown SiteSlow")
+def site_healthy_home_page_moved(scene: Scene) -> None:
+    """A home page with a paging check leads to a login on another host."""
+    front, login = scene.machines("front login")
+    add_site(login)
+    add_site(front, f"http-request redirect location http://{login.address}/in")
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{front.address}/", "page": True}]})
+    assert f"http://{login.address}/in" in scene.exporter.get("/")
+
+
+@setup(pages="SiteCheckDown", says="shop fails: responds with a redirect")
+def site_incident_maintenance_page(scene: Scene) -> None:
+    """A health URL that is checked as in the manual begins to redirect to a maintenance page."""
+    web = scene.machine("web")
+    add_site(web)
+    scene.watch("site-probe", {"checks": [{"name": "shop", "url": f"http://{web.address}/health", "status": [200], "page": True}]})
+    add_site(web, "http-request redirect location /maintenance.html if { path /health }", "http-request return status 200")
 
 
 @setup(seconds=30, up=1, quiet="SiteCheckUnknown")
