@@ -11,7 +11,8 @@ namespace {
 
 constexpr Duration kMachineNamesInterval = std::chrono::minutes(1);
 constexpr Duration kMachineNamesRetry = std::chrono::seconds(3);
-constexpr Duration kMachineNamesTimeout = std::chrono::seconds(2);
+constexpr Duration kMachineNamesTimeout = std::chrono::seconds(2);  // For one name.
+constexpr Duration kMachineNamesPollTimeout = std::chrono::seconds(10);
 
 // A name that does not resolve is no fault, because it may be that of a container on another host.
 class MachineNamesEye : public Collector {
@@ -30,20 +31,26 @@ class MachineNamesEye : public Collector {
   // Stops at the first timeout, because each unanswered lookup holds a thread. The next call begins after that name.
   // Returns whether the round has ended with a response for every name.
   bool ContinueRound(const std::vector<std::string>& names, const Deadline& deadline) {
-    const bool is_new_round = next_ == 0;
+    if (next_ == 0) has_timed_out_ = false;
     while (next_ < names.size()) {
+      // With a distant resolver, a round may take several calls.
+      if (deadline.Left() < kMachineNamesTimeout) return false;
       const std::string& name = names.at(next_++);
-      const auto addresses = Resolve(name, deadline);
-      if (absl::IsDeadlineExceeded(addresses.status())) return false;
+      const auto addresses = Resolve(name, deadline.AtMost(kMachineNamesTimeout));
+      if (absl::IsDeadlineExceeded(addresses.status())) {
+        has_timed_out_ = true;
+        return false;
+      }
       addresses_by_name_[name] = addresses.value_or(std::vector<std::string>());
     }
     next_ = 0;
-    return is_new_round;
+    return !has_timed_out_;
   }
 
   const std::shared_ptr<ConflictBoard> board_;
   std::map<std::string, std::vector<std::string>> addresses_by_name_;
   std::size_t next_ = 0;
+  bool has_timed_out_ = false;  // In this round.
 };
 
 }  // namespace
@@ -57,7 +64,7 @@ std::optional<Group> MachineNamesGroup(const std::shared_ptr<ConflictBoard>& boa
     target.kind = kMachineNamesKind;
     target.what = "name lookup";
     target.collects = false;
-    target.look_deadline = kMachineNamesTimeout;
+    target.look_deadline = kMachineNamesPollTimeout;
     target.collector = std::make_unique<MachineNamesEye>(board);
     target.made_from = MadeFrom(std::tuple(board));
     return all;

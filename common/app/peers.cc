@@ -9,6 +9,7 @@
 #include "common/endpoint/address_claims.h"
 #include "common/http/client.h"
 #include "common/log.h"
+#include "common/net/distance.h"
 #include "common/system/errors.h"
 
 using namespace std::chrono_literals;
@@ -73,7 +74,9 @@ class PeerEye : public Collector {
 
  private:
   absl::StatusOr<PeerReports> Fetch(const Deadline& deadline) {
-    const auto reply = client_.Get(url_ + "/report?brief", deadline);
+    const auto reply = client_.Get(url_ + "/report?brief", deadline.AtMost(kPeerTimeout + allowance_));
+    const Duration connecting = client_.trace().phases.at(static_cast<std::size_t>(HttpPhase::kConnect));
+    allowance_ = NextAllowance(allowance_, {.has_succeeded = client_.connected(), .took = connecting});
     if (!reply.ok()) return reply.status();
     if (reply->code == 401) return absl::PermissionDeniedError(url_ + ": wrong user or password (HTTP status 401)");
     if (reply->code != 200) return absl::DataLossError(url_ + ": HTTP status " + std::to_string(reply->code));
@@ -84,6 +87,7 @@ class PeerEye : public Collector {
   const std::shared_ptr<Peers::Board> board_;
   const std::string url_;
   HttpClient client_;
+  Duration allowance_{};
   std::shared_ptr<const PeerReports> last_response_;
 };
 
@@ -101,7 +105,7 @@ std::vector<Target> TargetsOf(const PeerOptions& options, const std::shared_ptr<
     target.kind = kPeerKind;
     target.what = "other exporter";
     target.collects = false;
-    target.look_deadline = kPeerTimeout;
+    target.look_deadline = kPeerTimeout + kMaxAllowance;
     target.Make<PeerEye>(board, url, http);
   }
   return targets;
