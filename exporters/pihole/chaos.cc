@@ -75,14 +75,14 @@ std::vector<DnsQuery> ChaosQueries(bool all) {
   for (auto& counter : kCounters)
     if (all || queries.size() < kNotByApi) ask(counter.name);
   ask(kUpstreams);
-  if (all) ask(kVersion);
+  ask(kVersion);
   return queries;
 }
 
 ChaosCounters TakeChaosAnswers(const std::vector<DnsOutcome>& outcomes) {
   ChaosCounters counters;
   const bool all = outcomes.size() == std::size(kCounters) + 2;
-  if (!all && outcomes.size() != kNotByApi + 1) return counters;
+  if (!all && outcomes.size() != kNotByApi + 2) return counters;
   std::size_t i = 0;
   for (auto& counter : kCounters) {
     if (!all && i == kNotByApi) break;
@@ -90,7 +90,6 @@ ChaosCounters TakeChaosAnswers(const std::vector<DnsOutcome>& outcomes) {
     if (texts.size() == 1) counters.*counter.field = ToNumber(texts[0]);
   }
   counters.upstreams = TakeUpstreams(TextsOf(outcomes[i++]));
-  if (!all) return counters;
   auto version = TextsOf(outcomes[i]);
   if (version.size() == 1 && !version[0].empty() && version[0].size() <= kMaxText &&
       IsVisibleAscii(version[0]))

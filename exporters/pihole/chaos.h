@@ -20,8 +20,8 @@ struct ChaosCounters {
   std::optional<std::string> version;                      // of FTL, "v6.4.1"
 };
 
-// All questions, to be asked together, or those alone whose answers the API does not have; and what these
-// say. What has no good answer is absent. `outcomes` are those of the questions, in their order. Texts that become labels are
+// All questions, to be asked together, or only the version and those whose answers the API does not have; and what
+// these say. What has no good answer is absent. `outcomes` are those of the questions, in their order. Texts that become labels are
 // printable ASCII: what is not would be written as something else, and two could become one.
 std::vector<DnsQuery> ChaosQueries(bool all = true);
 ChaosCounters TakeChaosAnswers(const std::vector<DnsOutcome>& outcomes);

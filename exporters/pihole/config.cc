@@ -87,6 +87,7 @@ ApiOptions ReadApi(Fields fields) {
   ReadApiHeaders(fields.Map("headers"), api);
   api.tls = ReadTls(fields.Map("tls"));
   api.timeout = fields.Time("timeout", 2s, 50ms, 30s);
+  api.allows_for_distance = !fields.Has("timeout");
   api.top_lists = fields.Bool("top_lists", false);
   api.drop_in = fields.Bool("drop_in", false);
   return api;

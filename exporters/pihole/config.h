@@ -32,6 +32,7 @@ struct ApiOptions {
   std::vector<std::pair<std::string, Secret>> headers;  // Further ones that a reverse proxy requires.
   TlsOptions tls;                       // its CA is Pi-hole's own
   Duration timeout{};                   // of one request
+  bool allows_for_distance = false;     // The timeout is the default. See common/net/distance.h.
   bool top_lists = false;               // Whether to read the top domains and clients, which are personal data.
   bool drop_in = false;                 // They are also read for the port of eko/pihole-exporter, and shown only there.
   bool operator==(const ApiOptions&) const = default;

@@ -1,5 +1,6 @@
 #include "exporters/pihole/eyes/api_client.h"
 
+#include "common/net/distance.h"
 #include "common/net/net.h"
 #include "common/system/network_fault.h"
 #include "exporters/pihole/eyes/auth_answer.h"
@@ -40,7 +41,11 @@ ApiState ApiClient::StateOfError(const absl::Status& status) const {
 }
 
 // With what may be behind it, where a connection was taken and closed again.
-absl::Status ApiClient::Explained(const absl::Status& status) const {
+absl::Status ApiClient::Explained(const Request& request, const absl::Status& status) const {
+  const bool is_login = request.method == "POST";  // It has a fixed time limit.
+  if (absl::IsDeadlineExceeded(status) && !is_login)
+    return Reworded(status, std::string(status.message()) +
+                                (options_.drop_in ? " (see TIMEOUT or api.timeout)" : " (see api.timeout)"));
   if (absl::IsPermissionDenied(status))
     return absl::PermissionDeniedError(std::string(status.message()) +
                                        " (a Pi-hole has its own CA: configure it as tls: {ca_file: ...})");
@@ -67,6 +72,9 @@ absl::StatusOr<HttpReply> ApiClient::Ask(const Request& request, const Deadline&
   }
   Instant begin = Clock::now();
   auto reply = http_.Ask(call, deadline);
+  const Duration connecting = http_.trace().phases.at(static_cast<std::size_t>(HttpPhase::kConnect));
+  if (options_.allows_for_distance)
+    allowance_ = NextAllowance(allowance_, {.has_succeeded = http_.connected(), .took = connecting});
   ++traffic_.requests[reply.ok() ? reply->code : 0];
   if (reply.ok()) traffic_.seconds.push_back(Seconds(Clock::now() - begin));
   if (!absl::IsDeadlineExceeded(reply.status())) silent_ = 0;
@@ -74,7 +82,7 @@ absl::StatusOr<HttpReply> ApiClient::Ask(const Request& request, const Deadline&
   state_ = reply.ok() ? StateOfAnswer(reply->code, reply->body) : StateOfError(reply.status());
   if (reply.ok()) return reply;
   ++traffic_.errors[state_];
-  return Explained(reply.status());
+  return Explained(request, reply.status());
 }
 
 absl::Status ApiClient::Refusal(const Request& request, const HttpReply& reply) const {

@@ -35,14 +35,17 @@ class ApiClient {
   void CountLogin(std::string_view result) { ++traffic_.logins[result]; }
   ApiTraffic TakeTraffic() { return std::exchange(traffic_, {}); }
   const std::string& url() const { return options_.url; }
+  // The time limit for the next request, with the allowance for a distant server.
+  Duration timeout() const { return options_.timeout + allowance_; }
 
  private:
   ApiState StateOfError(const absl::Status& status) const;
-  absl::Status Explained(const absl::Status& status) const;
+  absl::Status Explained(const Request& request, const absl::Status& status) const;
 
   const ApiOptions options_;
   HttpClient http_;
   ApiState state_ = ApiState::kUnreachable;
   ApiTraffic traffic_;
+  Duration allowance_{};
   int silent_ = 0;  // requests in this silence that a connection took
 };

@@ -1,6 +1,11 @@
 #include "exporters/pihole/eyes/api_poll.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "common/endpoint/host_port.h"
+#include "common/net/distance.h"
+#include "common/net/net.h"
 
 using namespace std::chrono_literals;
 
@@ -10,6 +15,8 @@ constexpr Duration kLoginAtMost = 15s;
 // Requests are begun for two timeouts; the last one may be for drift, which are five.
 constexpr int kTimeoutsAPoll = 2, kTimeoutsAtLast = 5;
 constexpr double kLongestUptimeSeconds = 1e9;  // A longer one would overflow the clock.
+constexpr Duration kLookupAtMost = 500ms;      // It goes on in the background, and the requests wait for it anyway.
+constexpr Duration kSameStartWithin = 10s;     // The uptime may arrive late.
 
 std::optional<ApiMode> Given(ApiMode mode) {
   return mode == ApiMode::kAuto ? std::nullopt : std::optional(mode);
@@ -31,12 +38,13 @@ ApiPoll::ApiPoll(const ApiOptions& api, const ApiIntervals& intervals,
 }
 
 Duration ApiPoll::LookDeadline(const ApiOptions& options) {
-  return kLoginAtMost + (2 + kTimeoutsAPoll + kTimeoutsAtLast) * options.timeout;
+  const Duration timeout = options.timeout + (options.allows_for_distance ? kMaxAllowance : Duration::zero());
+  return kLoginAtMost + (2 + kTimeoutsAPoll + kTimeoutsAtLast) * timeout;
 }
 
 absl::Status ApiPoll::FindVersion(const Deadline& deadline) {
   ApiClient::Request request{.path = "/api/info/login"};
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();
   auto json = Json::Parse(reply->body);
   if (reply->code == 200 && json.ok() && json->view()["dns"].exists())
@@ -45,7 +53,11 @@ absl::Status ApiPoll::FindVersion(const Deadline& deadline) {
   if (!page && reply->code != 404) return client_.Refusal(request, *reply);
   auto legacy = legacy_.IsThere(deadline);
   if (!legacy.ok()) return legacy.status();
-  if (*legacy) return mode_ = ApiMode::kV5, absl::OkStatus();
+  if (*legacy) {
+    snapshot_ = {};  // Version 5 would not replace all that a former server of version 6 has reported.
+    mode_ = ApiMode::kV5;
+    return absl::OkStatus();
+  }
   client_.set_state(page ? ApiState::kBadResponse : ApiState::kHttpError);
   return absl::DataLossError(client_.url() + ": not the API of Pi-hole 6 or 5");
 }
@@ -54,7 +66,7 @@ absl::Status ApiPoll::FindVersion(const Deadline& deadline) {
 absl::Status ApiPoll::AskIfAlive(const absl::Status& denied, const Deadline& deadline) {
   const ApiState state = client_.state();
   ApiClient::Request request{.path = "/api/info/login"};
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();
   if (reply->code != 200) return client_.Refusal(request, *reply);
   client_.set_state(state);
@@ -70,14 +82,35 @@ absl::Status ApiPoll::AskIfAlive(const absl::Status& denied, const Deadline& dea
   return denied;
 }
 
+// The new server may accept a password that the former one has rejected.
+void ApiPoll::FollowName(const Deadline& deadline) {
+  const auto addresses = Resolve(HostOfUrl(options_.url), deadline.AtMost(kLookupAtMost));
+  if (!addresses.ok()) return;
+  const std::vector<std::string> former = std::exchange(addresses_, *addresses);
+  if (former.empty() || std::ranges::find_first_of(former, addresses_) != former.end()) return;
+  session_.AllowLogin();
+  current_.MakeAllDue();
+}
+
+// Behind a proxy or a shared address, only a lost session or another uptime shows a new server.
+void ApiPoll::NoteIdentity() {
+  const std::string former_sid = std::exchange(sid_, session_.sid());
+  if (!former_sid.empty() && former_sid != sid_) current_.MakeAllDue();
+  const auto& ftl = snapshot_.ftl;
+  if (!ftl.value || !ftl.value->uptime_seconds) return;
+  const Instant started = ftl.at - FromSeconds(std::min(*ftl.value->uptime_seconds, kLongestUptimeSeconds));
+  session_.NoteServerStart(started);
+  const std::optional<Instant> former_start = std::exchange(started_, started);
+  if (former_start && std::chrono::abs(started - *former_start) > kSameStartWithin) current_.MakeAllDue();
+}
+
 absl::Status ApiPoll::PollCurrent(const Deadline& deadline) {
   const Instant now = clock_();
   absl::Status status = session_.Enter(deadline.AtMost(kLoginAtMost));
   if (status.ok()) {
-    PollDeadlines deadlines{deadline.AtMost(kTimeoutsAPoll * options_.timeout), deadline};
+    PollDeadlines deadlines{deadline.AtMost(kTimeoutsAPoll * client_.timeout()), deadline};
     status = current_.Poll(now, deadlines, snapshot_);
-    if (const auto& ftl = snapshot_.ftl; ftl.value && ftl.value->uptime_seconds)
-      session_.NoteServerStart(ftl.at - FromSeconds(std::min(*ftl.value->uptime_seconds, kLongestUptimeSeconds)));
+    NoteIdentity();
   }
   return session_.shut_out() ? AskIfAlive(status, deadline) : status;
 }
@@ -86,9 +119,13 @@ ApiPoll::Result ApiPoll::Poll(const Deadline& deadline) {
   auto poll = [&] {
     if (auto found = mode_ ? absl::OkStatus() : FindVersion(deadline); !found.ok()) return found;
     if (mode_ == ApiMode::kV6) return PollCurrent(deadline);
-    return legacy_.Poll(deadline.AtMost(kTimeoutsAPoll * options_.timeout), snapshot_);
+    return legacy_.Poll(deadline.AtMost(kTimeoutsAPoll * client_.timeout()), snapshot_);
   };
+  FollowName(deadline);
+  const Duration timeout = client_.timeout();
   Result result{poll(), {}, {}};
+  if (absl::IsDeadlineExceeded(result.status) && HadTooLittleTime(timeout, client_.timeout() - timeout))
+    result.status = poll();
   result.texts = current_.TakeTexts();
   const ApiState state = result.status.ok() ? ApiState::kOk : client_.state();
   // Another program, or version, may answer there by now.

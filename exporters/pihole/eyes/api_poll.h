@@ -30,6 +30,9 @@ class ApiPoll {
 
  private:
   absl::Status FindVersion(const Deadline& deadline);
+  // After a change of the server, these two make the parts due that would otherwise describe the former one for minutes.
+  void FollowName(const Deadline& deadline);
+  void NoteIdentity();
   absl::Status PollCurrent(const Deadline& deadline);
   absl::Status AskIfAlive(const absl::Status& denied, const Deadline& deadline);
 
@@ -42,4 +45,8 @@ class ApiPoll {
   LegacyPoll legacy_;
   std::optional<ApiMode> mode_;  // kV6 or kV5, once known
   ApiSnapshot snapshot_;
+  // These identify the server of the last poll.
+  std::vector<std::string> addresses_;
+  std::string sid_;
+  std::optional<Instant> started_;
 };

@@ -71,7 +71,7 @@ absl::Status ApiSession::Enter(const Deadline& deadline) {
     return absl::UnauthenticatedError(client_.url() + ": repeatedly drops the exporter's sessions");
   }
   ApiClient::Request request{.path = "/api/auth", .sid = sid_};
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();
   if (reply->code != 200 && reply->code != 401) return client_.Refusal(request, *reply);
   auto auth = ReadAuth(reply->body);
@@ -102,7 +102,7 @@ absl::Status ApiSession::Login(bool totp, const Deadline& deadline) {
   if (!sid_.empty()) pace_.Accepted(means_.clock());
   entered_ = true;
   denied_ = absl::OkStatus();
-  if (!sid_.empty()) GiveBackOrphans(deadline.AtMost(options_.timeout));
+  if (!sid_.empty()) GiveBackOrphans(deadline.AtMost(client_.timeout()));
   client_.set_state(ApiState::kOk);
   return absl::OkStatus();
 }
@@ -136,13 +136,13 @@ absl::StatusOr<std::string> ApiSession::Get(const std::string& path, const Deadl
                                             std::size_t max_bytes) {
   if (auto entered = Enter(deadline); !entered.ok()) return entered;
   ApiClient::Request request{.path = path, .sid = sid_, .max_bytes = max_bytes};
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (reply.ok() && reply->code == 401) {
     entered_ = false;
     Take("");
     if (auto entered = Enter(deadline); !entered.ok()) return entered;
     request.sid = sid_;
-    reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+    reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
     if (reply.ok() && reply->code == 401)
       return Deny(ApiState::kSessionRejected,
                   "rejects the session that it has just issued: give each Pi-hole a URL of its own, without a load balancer");

@@ -54,6 +54,9 @@ class ApiSession {
   // When FTL started, by its uptime. Sessions that it lost in a crash do not count against further logins.
   void NoteServerStart(Instant started);
 
+  // Ends the pause after a failed login.
+  void AllowLogin() { pace_.Renew(); }
+
   bool entered() const { return entered_; }
   // We are not let in, and no login may be tried now.
   bool shut_out() const { return !entered_ && !pace_.MayTry(means_.clock()); }

@@ -65,6 +65,10 @@ class CurrentPoll {
   // Fills `snapshot`. OK if anything was answered well and nothing said that the whole Pi-hole is
   // unwell; else the last error, and client.state() says which.
   absl::Status Poll(Instant now, const PollDeadlines& deadlines, ApiSnapshot& snapshot);
+  // The next poll requests every part, whatever its interval.
+  void MakeAllDue() {
+    for (Request& request : requests_) request.due = Instant::min();
+  }
   // What the settings were, if the last poll read them and the log wants to know; once.
   ItemTexts TakeTexts() { return std::exchange(texts_, {}); }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/net/distance.h"
+#include "common/system/network_fault.h"
 #include "exporters/pihole/causes.h"
 #include "exporters/pihole/verdict/judge_look.h"
 
@@ -17,7 +19,8 @@ absl::Status StatusOf(const std::vector<DnsOutcome>& outcomes) {
     if (outcome.answer.ok()) return absl::OkStatus();
     if (first.ok()) first = outcome.answer.status();
   }
-  return first;
+  if (!absl::IsDeadlineExceeded(first)) return first;
+  return Reworded(first, std::string(first.message()) + " (see the timeout of the probes)");
 }
 
 // Whether a question that no cache can answer failed.
@@ -57,9 +60,9 @@ DnsEye::DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServe
       times_(interval) {}
 
 std::vector<DnsOutcome> DnsEye::Send(const std::vector<DnsQuery>& queries,
-                                     DnsTransport transport, const Deadline& deadline) const {
+                                     DnsTransport transport, const Deadline& deadline, Duration allowance) const {
   if (queries.empty()) return {};
-  const Duration timeout = transport == DnsTransport::kTcp ? tcp_timeout_ : udp_wait_.wait();
+  const Duration timeout = transport == DnsTransport::kTcp ? tcp_timeout_ + allowance : udp_wait_.wait();
   return ask_(server_, queries, deadline.AtMost(timeout), transport);
 }
 
@@ -71,8 +74,10 @@ absl::Status DnsEye::AskAll(const Probes& probes, DnsTransport transport, bool c
     queries.back().sends = sends;
   }
   if (counters)
-    for (auto& query : ChaosQueries(all_counters_)) queries.push_back(query), queries.back().sends = 1;
-  auto outcomes = Send(queries, transport, deadline);
+    for (auto& query : ChaosQueries(all_counters_)) queries.push_back(query), queries.back().sends = sends;
+  // The probes over TCP share one timeout, although each has to open a connection.
+  const Duration per_connection = NextAllowance({}, {.has_succeeded = true, .took = udp_wait_.RoundTrip(look)});
+  auto outcomes = Send(queries, transport, deadline, (std::ssize(probes) - 1) * per_connection);
   const absl::Status status = StatusOf(outcomes);
   for (std::size_t i = 0; i < probes.size(); ++i)
     look.probes.push_back(Judge(*probes[i], outcomes[i]));
@@ -128,7 +133,7 @@ DnsEye::Probes DnsEye::AskDue(const Deadline& deadline, Instant now, bool& count
   const Probes due = pace_.Due(now);
   const ProbeOptions* knock = pace_.Knock(now);
   if (knock != nullptr) {
-    look.status = AskAll({knock}, DnsTransport::kUdp, false, deadline, look, udp_wait_.extended() ? 2 : 1);
+    look.status = AskAll({knock}, DnsTransport::kUdp, false, deadline, look, udp_wait_.sends_of_knock());
     ProbeSeen& seen = look.probes[0];
     seen.refuses_us = seen.refused && pace_.refused_us();
     if (!look.status.ok() || pace_.EndsAsBefore(seen)) return {knock};

@@ -28,7 +28,11 @@ class ReplyWait {
   void BeginLook(Instant now);
   void EndLook(const DnsLook& look, Instant now);
 
-  bool extended() const { return extended_; }
+  // The fastest response of this look, or else that of the last one with any.
+  Duration RoundTrip(const DnsLook& look) const;
+  // How often to send the only query of a look during a failure. On the LAN, silence that goes on is not worth a second
+  // datagram, which would halve the rate of these looks. Anywhere else, a lost one would be taken for a new result.
+  int sends_of_knock() const { return extended_ || timeouts_ == 0 || is_distant_ ? 2 : 1; }
   Duration wait() const { return extended_ ? std::max(timeout_, std::min(3 * timeout_, kClientTimeout)) : timeout_; }
 
  private:
@@ -37,8 +41,10 @@ class ReplyWait {
   const Duration timeout_;
   bool extended_ = false;
   bool responsive_ = false;  // The last look with several queries got at least one response.
+  bool is_distant_ = false;  // For a minute, no response has come as fast as on a LAN.
   int timeouts_ = 0;         // Consecutive looks in which a query timed out.
-  std::optional<Instant> last_late_, last_extended_;
+  Duration round_trip_{};
+  std::optional<Instant> last_late_, last_extended_, last_near_;
 };
 
 // The eye on one Pi-hole over DNS: what is due (dns_pace.h), asked together, so that a silent one
@@ -96,7 +102,7 @@ class DnsEye : public Collector {
   // Those of the look that were stale; until none is.
   void AskStaleAgain(const Probes& probes, const Deadline& deadline, DnsLook& look) const;
   std::vector<DnsOutcome> Send(const std::vector<DnsQuery>& queries, DnsTransport transport,
-                               const Deadline& deadline) const;
+                               const Deadline& deadline, Duration allowance = {}) const;
 
   // dns_follow_up.cc: what is asked once more in the same look, because one name alone proves nothing.
 

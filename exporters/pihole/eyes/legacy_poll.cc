@@ -57,7 +57,7 @@ absl::StatusOr<std::string> LegacyPoll::Token() const {
 
 absl::StatusOr<bool> LegacyPoll::IsThere(const Deadline& deadline) {
   ApiClient::Request request{.path = std::string(kQueryPath) + "version", .host = host_};
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();
   auto json = Json::Parse(reply->body);
   return reply->code == 200 && json.ok() && json->view()["version"].Integer().has_value();
@@ -73,7 +73,7 @@ absl::Status LegacyPoll::Poll(const Deadline& deadline, ApiSnapshot& snapshot) {
   if (!token.ok()) return fail(ApiState::kAuthFailed, token.status());
   ApiClient::Request request{.path = std::string(kQueryPath) + std::string(kLegacyQuery), .host = host_};
   if (!token->empty()) request.path += "&auth=" + *token;
-  auto reply = client_.Ask(request, deadline.AtMost(options_.timeout));
+  auto reply = client_.Ask(request, deadline.AtMost(client_.timeout()));
   if (!reply.ok()) return reply.status();
   if (reply->code != 200) return Forget(snapshot), client_.Refusal(request, *reply);
   auto json = Json::Parse(reply->body);

@@ -1,5 +1,7 @@
 #include "exporters/pihole/eyes/dns_eye.h"
 
+#include "common/net/distance.h"
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -18,6 +20,13 @@ void ReplyWait::BeginLook(Instant now) {
   if (extended_) last_extended_ = now;
 }
 
+Duration ReplyWait::RoundTrip(const DnsLook& look) const {
+  std::optional<double> fastest;
+  for (const ProbeSeen& probe : look.probes)
+    if (probe.seconds) fastest = std::min(*probe.seconds, fastest.value_or(*probe.seconds));
+  return fastest ? FromSeconds(*fastest) : round_trip_;
+}
+
 void ReplyWait::EndLook(const DnsLook& look, Instant now) {
   bool any_response = false;
   bool timed_out = false;
@@ -27,6 +36,9 @@ void ReplyWait::EndLook(const DnsLook& look, Instant now) {
     timed_out = timed_out || probe.outcome == ProbeOutcome::kTimeout;
     if (probe.late) last_late_ = now;
   }
+  round_trip_ = RoundTrip(look);
+  if (any_response && round_trip_ < kShortestDistantRoundTrip) last_near_ = now;
+  if (any_response && look.probes.size() > 1) is_distant_ = !last_near_ || now - *last_near_ > 1min;
   if (look.probes.size() > 1) responsive_ = any_response;
   timeouts_ = timed_out ? timeouts_ + 1 : 0;
 }

@@ -6,13 +6,15 @@
 
 namespace {
 
-constexpr Duration kCounterTimeout = std::chrono::milliseconds(500);
+// A lost datagram would hide the holder of a route. This is enough to send a query three times to a distant server.
+constexpr Duration kCounterTimeout = std::chrono::seconds(1);
 // A result that differs from the last one may be a coincidence, so it is repeated early.
 constexpr Duration kConfirmAfter = std::chrono::seconds(4);
 
-std::optional<long long> ReadHits(const DnsServer& server, const Deadline& deadline) {
-  const DnsQuery query{.question = {"hits.bind", DnsType::kTxt, DnsClass::kChaos}, .sends = 1};
-  const auto answer = AskDns(server, query, deadline.AtMost(kCounterTimeout));
+std::optional<long long> ReadHits(const DnsServer& server, const Deadline& deadline, int& sent) {
+  const DnsQuery query{.question = {"hits.bind", DnsType::kTxt, DnsClass::kChaos}};
+  const auto [answer, datagrams] = AskDnsTogether(server, {query}, deadline.AtMost(kCounterTimeout)).at(0);
+  sent += datagrams;
   if (!answer.ok() || answer->message.answers.empty() || answer->message.answers.front().texts.empty())
     return std::nullopt;
   return ParseExact<long long>(answer->message.answers.front().texts.front());
@@ -34,11 +36,12 @@ Next IdentityEye::Look(const Deadline& deadline) {
   not_before_ = begin + kConfirmAfter;
   IdentityLook look;
   std::vector<HitCounts> hits(addresses_.size());
-  for (std::size_t i = 0; i < hits.size(); ++i) hits[i].first = ReadHits(addresses_[i].second, deadline);
-  for (std::size_t i = 0; i < hits.size(); ++i) {
-    look.sent[addresses_[i].first] = hits[i].first ? 2 : 1;
-    if (hits[i].first) hits[i].second = ReadHits(addresses_[i].second, deadline);
-  }
+  const auto read = [&](std::size_t i) {
+    return ReadHits(addresses_[i].second, deadline, look.sent[addresses_[i].first]);
+  };
+  for (std::size_t i = 0; i < hits.size(); ++i) hits[i].first = read(i);
+  for (std::size_t i = 0; i < hits.size(); ++i)
+    if (hits[i].first) hits[i].second = read(i);
   for (std::size_t later = 0; later < hits.size(); ++later)
     for (std::size_t earlier = 0; earlier < later; ++earlier)
       if (AreOneServer(hits[earlier], hits[later]))

@@ -85,11 +85,7 @@ Result DnsFacts::Step(const DnsLook& look, Instant begin, Instant end, const Now
   sent_.udp += look.chaos_sent;
   sent_.counted += look.chaos_sent;
   sent_.blocked += look.blocked_beside;
-  if (look.chaos) {
-    ChaosCounters chaos = *look.chaos;
-    if (chaos_.Last() && !chaos.version) chaos.version = chaos_.Last()->version;  // is asked for more rarely
-    chaos_.See(std::move(chaos), end, HoldsFor(chaos_interval_));
-  }
+  if (look.chaos) chaos_.See(*look.chaos, end, HoldsFor(chaos_interval_));
   const std::vector<ProbeOptions> probes = ProbeList();
   const Result proven =
       Classify(OutcomeOfLook(probes, look.probes), {.reached = reached_, .called_healthy = called_healthy});

@@ -120,7 +120,7 @@ TEST(PiholeDnsEye, CountsEveryQuestionThatItSends) {
     EXPECT_EQ(shown("udp"), asked("udp")) << dns;
     EXPECT_EQ(shown("tcp"), asked("tcp")) << dns;
   }
-  EXPECT_EQ(fake.Count({"queries", "udp", "misses.bind TXT"}), 1);  // by the second look
+  EXPECT_EQ(fake.Count({"queries", "udp", "misses.bind TXT"}), 2);  // by the second look, which sends it again
   // Those for its own name are not in its statistics.
   const double own = fake.Count({"queries", "udp", "pi.hole A"});
   EXPECT_GT(own, 0);
