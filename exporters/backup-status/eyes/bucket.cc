@@ -5,6 +5,7 @@
 
 #include "common/log.h"
 #include "common/system/errors.h"
+#include "common/system/network_fault.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/credential_process.h"
 #include "exporters/backup-status/listed_file.h"
@@ -14,6 +15,9 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t kMaxPage = 8 << 20;
+// A distant link that loses packets may carry less than 100 kB a second, at which the largest range would time out.
+constexpr std::int64_t kMinPieceBytes = 128 << 10, kFirstPieceBytes = 512 << 10;
+constexpr Duration kLongestPieceTime = 4s;
 
 HttpOptions ClientOptions(const S3Options& options) {
   HttpOptions http;
@@ -31,10 +35,11 @@ std::string HostOf(const std::string& url) {
 
 }  // namespace
 
-Bucket::Bucket(S3Options options, FileNames names, std::int64_t piece_bytes)
+Bucket::Bucket(S3Options options, FileNames names, std::int64_t max_piece_bytes)
     : Source(std::move(names)),
       options_(std::move(options)),
-      piece_bytes_(piece_bytes),
+      max_piece_bytes_(max_piece_bytes),
+      piece_bytes_(kFirstPieceBytes),
       region_(options_.region),
       client_(ClientOptions(options_)) {}
 
@@ -86,6 +91,8 @@ absl::StatusOr<std::string> Bucket::GetOnce(const std::string& key, const Query&
     if (!keys->access.empty()) call.headers = S3Sign(request, *keys, region_, Now::Read().unix_seconds);
     call.headers.insert(call.headers.end(), headers.begin(), headers.end());
     auto reply = client_.Ask(call, deadline.AtMost(options_.timeout));
+    if (absl::IsDeadlineExceeded(reply.status()) && !deadline.Over())
+      return Named(Reworded(reply.status(), std::string(reply.status().message()) + " (see s3.timeout)"));
     if (!reply.ok()) return Named(reply.status());
     if (reply->code == 200 || reply->code == 206) return std::move(reply->body);
     const S3Error refusal = ReadS3Error(reply->code, reply->body, client_.trace().location);
@@ -201,17 +208,28 @@ std::string Bucket::Hint() const {
   return prefix.starts_with('/') ? "`prefix` must not begin with a /: '" + prefix + "'" : "";
 }
 
+// The wait for the first byte does not count, because a smaller range would not shorten it.
+void Bucket::AdaptPieceSize() {
+  const Duration took = client_.trace().phases.at(static_cast<std::size_t>(HttpPhase::kTransfer));
+  const Duration wanted = std::min(kLongestPieceTime, options_.timeout / 5);
+  const double factor = Seconds(wanted) / Seconds(std::max<Duration>(took, 1ms));
+  const auto bytes = static_cast<std::int64_t>(factor * static_cast<double>(piece_bytes_));
+  piece_bytes_ = std::clamp(bytes, kMinPieceBytes, kPieceBytes);
+}
+
 absl::StatusOr<std::size_t> Bucket::Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                          const Deadline& deadline) {
   const bool have = piece_file_ == file && offset >= piece_offset_ &&
                     offset < piece_offset_ + static_cast<std::int64_t>(piece_.size());
   if (!have) {
-    const std::int64_t end = std::min<std::int64_t>(offset + piece_bytes_, file.bytes);
+    const std::int64_t end = std::min(offset + std::min(piece_bytes_, max_piece_bytes_), file.bytes);
     auto piece = Get(KeyOf(file.name), {},
                      {"Range: bytes=" + std::to_string(offset) + "-" + std::to_string(end - 1),
                       "If-Match: \"" + file.version + "\""},
                      deadline);
+    if (absl::IsDeadlineExceeded(piece.status())) piece_bytes_ = kMinPieceBytes;
     if (!piece.ok()) return piece.status();
+    if (end - offset == piece_bytes_) AdaptPieceSize();
     if (static_cast<std::int64_t>(piece->size()) != end - offset)
       return Named(absl::DataLossError(file.name + ": the response is not the requested range"));
     piece_ = *std::move(piece);

@@ -12,8 +12,8 @@ class Bucket : public Source {
  public:
   static constexpr std::int64_t kPieceBytes = 4 << 20;
 
-  // Read() requests `piece_bytes` at once.
-  Bucket(S3Options options, FileNames names, std::int64_t piece_bytes = kPieceBytes);
+  // Read() requests up to `max_piece_bytes` at once, and less over a slow link.
+  Bucket(S3Options options, FileNames names, std::int64_t max_piece_bytes = kPieceBytes);
   absl::Status ForEach(const Visit& visit, const Deadline& deadline) override;
   absl::StatusOr<std::size_t> Read(const BackupFile& file, std::int64_t offset, char* to, std::size_t size,
                                    const Deadline& deadline) override;
@@ -35,13 +35,15 @@ class Bucket : public Source {
   // may return a folder whose other objects are of no interest, and the listing then skips their pages.
   using VisitObject = std::function<std::string(S3Object&)>;
   absl::Status ListObjects(const std::string& prefix, Reach reach, const VisitObject& visit, const Deadline& deadline);
+  void AdaptPieceSize();
   std::string KeyOf(const std::string& name) const;
   absl::StatusOr<S3Page> GetPage(const Query& query, const Deadline& deadline);
   absl::StatusOr<S3Keys> Keys(const Deadline& deadline) const;
   absl::Status Named(const absl::Status& status) const;
 
   const S3Options options_;
-  const std::int64_t piece_bytes_;
+  const std::int64_t max_piece_bytes_;
+  std::int64_t piece_bytes_;  // What suits the speed of the link.
   std::string region_;
   std::string refusal_code_;  // Of the last request, as in S3Error.
   bool can_skip_ = true;      // The server supports start-after.

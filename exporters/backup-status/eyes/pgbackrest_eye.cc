@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "common/system/file.h"
+#include "common/system/network_fault.h"
 #include "exporters/backup-status/eyes/command.h"
 #include "exporters/backup-status/eyes/folder.h"
 
@@ -56,6 +57,8 @@ absl::StatusOr<std::string> PgbackrestEye::ReadJson(std::optional<int> repo, con
   // The stanza is named explicitly, because one that was never created would be absent from the full list.
   command.insert(command.end(), {"--stanza=" + options_.stanza, "--output=json", "info"});
   auto text = RunProgram(command, kMaxAnswer, deadline.AtMost(options_.timeout));
+  if (absl::IsDeadlineExceeded(text.status()))
+    return Reworded(text.status(), std::string(text.status().message()) + " (see pgbackrest.timeout)");
   return text.ok() ? JsonIn(*text) : text;
 }
 

@@ -243,6 +243,34 @@ TEST(Bucket, ContentsAreReadInParts) {
   EXPECT_EQ(FileStateName(finding->state), "valid");
 }
 
+// The server imitates a link that is too slow for a large range.
+TEST(Bucket, RangesShrinkAfterATimeoutThatNamesItsKey) {
+  std::atomic<std::size_t> limit = 4 << 20, largest = 0;
+  Peer s3([&](const Socket& s) {
+    const std::string request = ReadRequest(s);
+    std::size_t first = 0, last = 0;
+    sscanf(request.c_str() + request.find("Range: "), "Range: bytes=%zu-%zu", &first, &last);
+    largest = std::max<std::size_t>(largest, last - first + 1);
+    if (last - first >= limit) return AwaitClose(s);
+    Send(s, Reply("206 Partial Content", std::string(last - first + 1, 'x')), Deadline::In(20s));
+  });
+  S3Options options = FakeS3(nullptr).Options();
+  options.url = "http://127.0.0.1:" + std::to_string(s3.port());
+  options.timeout = 2s;
+  Bucket bucket(options, *FileNames::Parse("*"));
+  const auto read_at = [&](std::int64_t offset) {
+    char byte = 0;
+    return bucket.Read({"a", 100 << 20, 1, 1, "e1"}, offset, &byte, 1, Deadline::In(20s)).status();
+  };
+  EXPECT_TRUE(read_at(0).ok());
+  EXPECT_LE(largest, 512u << 10) << "the speed of the link is not known yet";
+  EXPECT_TRUE(read_at(10 << 20).ok());
+  EXPECT_GT(largest, 512u << 10);
+  limit = 128 << 10;
+  EXPECT_THAT(std::string(read_at(20 << 20).message()), testing::HasSubstr("s3.timeout"));
+  EXPECT_TRUE(read_at(20 << 20).ok());
+}
+
 // Returns the status of one poll of this bucket.
 absl::Status Looked(FakeS3& s3, const std::string& prefix) {
   SourceOptions where;

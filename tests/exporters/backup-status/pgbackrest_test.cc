@@ -200,7 +200,7 @@ TEST(Pgbackrest, ARepositoryThatHangsDoesNotHideTheFirst) {
   const auto board = std::make_shared<RecordingBoard>();
   PgbackrestEye(board, options).Look(Deadline::In(120s));
   const PgbackrestLook look = std::get<PgbackrestLook>(board->last->seen);
-  EXPECT_EQ(look.status.message(), "repo2: sh: did not finish in time");
+  EXPECT_EQ(look.status.message(), "repo2: sh: did not finish in time (see pgbackrest.timeout)");
   Watched w(kStanza);
   w.Post(48, look);
   for (const std::string alert : {"BackupMissed", "BackupPlaceUnreadable"})
