@@ -109,7 +109,10 @@ std::string DescribeRefusal(const HttpReply& reply, const Access& sent, bool cre
 
 }  // namespace
 
-absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Deadline& deadline) {
+absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Deadline& deadline, KeptClients* clients) {
+  KeptClients own_clients;
+  if (clients == nullptr) clients = &own_clients;
+  call.decodes = true;  // Over a distant link, a large response takes many round trips.
   if (call.url.find("://") == call.url.npos) call.url = "http://" + call.url;
   const std::optional<Origin> original = OriginOf(call.url);
   if (!original) return absl::InvalidArgumentError(WithoutQuery(call.url) + ": not an HTTP or HTTPS URL");
@@ -119,12 +122,13 @@ absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Dea
       return absl::UnavailableError(WithoutQuery(call.url) + ": " + why);
     };
     const Access sent = AccessTo(target, *original, access);
-    HttpClient client(HttpOptionsOf(sent));
+    const std::string server = (target.https ? "https://" : "http://") + ToText(target.server);
+    HttpClient& client = clients->try_emplace(server, HttpOptionsOf(sent)).first->second;
     auto reply = client.Ask(WithHeaders(call, sent), deadline);
     if (!reply.ok()) return WithProxyNotice(WithTlsRemedy(reply.status(), client.trace()));
     if (reply->code / 100 == 2) return std::move(reply->body);
 
-    const std::string& location = client.trace().location;
+    const std::string location = client.trace().location;
     if (!IsRedirect(reply->code) || location.empty())
       return failure(DescribeRefusal(*reply, sent, !MayReceiveCredentials(*original, target)));
     const std::optional<Origin> next = OriginOf(location);

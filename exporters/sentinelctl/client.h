@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,10 +19,16 @@ struct Access {
   std::vector<std::string> headers = {};  // "X-Scope-OrgID: tenant"
 };
 
+// One client for each server that requests have led to. A new connection to a distant server takes several times as
+// long as a query.
+using KeptClients = std::map<std::string, HttpClient>;
+
 // Returns the body of a 2xx response. Errors name the URL and the remedy. A URL without a scheme uses HTTP.
 //
 // Follows up to five redirects, but never from HTTPS to HTTP. The credentials, headers and client certificate of
 // `access` go only to the original server, or to HTTPS on its host. Any other server gets its own entry of ~/.netrc.
-absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Deadline& deadline);
+// Calls for the same server and `access` may share their `clients`.
+absl::StatusOr<std::string> Fetch(const Access& access, HttpCall call, const Deadline& deadline,
+                                  KeptClients* clients = nullptr);
 
 }  // namespace sentinelctl

@@ -49,7 +49,7 @@ absl::Status Prometheus::IgnoreForeignTargets(double from, double to) {
 }
 
 absl::StatusOr<std::vector<Series>> Prometheus::Query(const std::string& path) const {
-  const auto body = Fetch(access_, {.url = url_ + "/api/v1/" + path}, deadline_);
+  const auto body = Fetch(access_, {.url = url_ + "/api/v1/" + path}, deadline_, clients_.get());
   if (!body.ok()) return body.status();
   auto result = ParseQueryResult(*body);
   if (!result.ok()) return Named(url_, result.status());
@@ -84,7 +84,7 @@ absl::StatusOr<std::vector<Series>> Prometheus::Between(double begin, double end
 }
 
 absl::StatusOr<std::vector<Rule>> Prometheus::Rules() const {
-  const auto body = Fetch(access_, {.url = url_ + "/api/v1/rules"}, deadline_);
+  const auto body = Fetch(access_, {.url = url_ + "/api/v1/rules"}, deadline_, clients_.get());
   if (!body.ok()) return body.status();
   const auto json = Json::Parse(*body);
   if (!json.ok()) return absl::DataLossError(url_ + ": the list of rules is not JSON");

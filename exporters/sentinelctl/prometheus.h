@@ -1,4 +1,5 @@
 #pragma once
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,7 +19,7 @@ struct Rule {
 };
 
 // A client of the Prometheus query API. All queries share one deadline, and see only the series that match `selector`.
-// Times are Unix seconds.
+// Times are Unix seconds. Copies share a connection, so they belong to one thread.
 class Prometheus {
  public:
   Prometheus(Access access, std::string url, Labels selector, const Deadline& deadline)
@@ -49,6 +50,7 @@ class Prometheus {
   std::string url_;
   Labels selector_;
   Deadline deadline_;
+  std::shared_ptr<KeptClients> clients_ = std::make_shared<KeptClients>();
   OwnTargets own_targets_;
   mutable std::string partial_;
 };

@@ -8,6 +8,7 @@
 
 #include "common/system/errors.h"
 #include "exporters/sentinelctl/command.h"
+#include "exporters/sentinelctl/prometheus.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
 #include "tests/support/tls_peer.h"
@@ -180,6 +181,21 @@ TEST(Netrc, IsReadAsCurlReadsItExceptForTheDefault) {
   EXPECT_EQ(PasswordFor("machine other password o\nmachine localhost login a\ndefault password d"), "");
   EXPECT_EQ(PasswordFor("# machine localhost password c\nmacdef m\nmachine localhost password m\n\n"), "none");
   EXPECT_EQ(PasswordFor("default login a password d"), "none");
+}
+
+TEST_F(Client, QueriesShareOneConnectionAndAcceptCompression) {
+  Peer server([](const Socket& socket) {
+    const std::string body = R"({"status": "success", "data": {"resultType": "vector", "result": []}})";
+    for (std::string request; !(request = ReadRequest(socket)).empty();) {
+      EXPECT_THAT(request, HasSubstr("gzip"));
+      Send(socket, "HTTP/1.1 200 OK\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body,
+           Deadline::In(10s));
+    }
+  });
+  const Prometheus prometheus({}, "127.0.0.1:" + std::to_string(server.port()), {}, Deadline::In(20s));
+  EXPECT_TRUE(prometheus.At(1, "up").ok());
+  EXPECT_TRUE(prometheus.Within({{"env", "test"}}).At(2, "up").ok());
+  EXPECT_EQ(server.connections(), 1);
 }
 
 }  // namespace sentinelctl::client_test
