@@ -47,6 +47,7 @@ struct CheckResult {
   bool has_left_server = false;  // A redirect has led to another host or port.
   std::string ended_at = {};     // The last URL, without its query. Empty unless a redirect has led to another page.
   double lost_ratio = 0;         // Of the counted echoes of a ping that passed.
+  Duration allowance = {};       // What the distance of the server adds to the check's timeout.
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.
   bool passed() const { return reason == Reason::kPassed; }

@@ -38,6 +38,7 @@ CheckOptions ReadPublic(Fields fields, const CheckDefaults& defaults) {
   if (!http.host_header.empty())
     fields.Error("headers", "Host cannot be set here: write the public name in url, and the servers under sites");
   check.what = http;
+  check.allows_for_distance = !defaults.has_chosen_timeout;
   return check;
 }
 
@@ -294,7 +295,8 @@ absl::StatusOr<SitesOptions> ReadSites(Fields& fields, const TargetFileState& be
   defaults.has_chosen_interval = times.Has("interval");
   defaults.public_interval = defaults.has_chosen_interval ? defaults.interval : kPublicInterval;
   defaults.timeout = times.Time("timeout", kOwnCheckTimeout, 50ms, 30s);
-  defaults.public_timeout = times.Has("timeout") ? defaults.timeout : kPublicTimeout;
+  defaults.has_chosen_timeout = times.Has("timeout");
+  defaults.public_timeout = defaults.has_chosen_timeout ? defaults.timeout : kPublicTimeout;
   defaults.ip_version = ReadIpVersion(times, 0);
   defaults.proxy = ReadProxy(fields);
   all.observer_site = fields.String("observer_site");

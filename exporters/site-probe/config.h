@@ -100,7 +100,8 @@ struct CheckOptions {
   int ip_version = 0;  // 4 or 6, or 0 for both.
   TargetLabels labels = {};
   bool pages = false;
-  bool adapts_interval = false;  // The user has chosen none. See CheckSchedule.
+  bool adapts_interval = false;      // The user has chosen none. See CheckSchedule.
+  bool allows_for_distance = false;  // The user has chosen no timeout. See common/net/distance.h.
   bool operator==(const CheckOptions&) const = default;
 };
 

@@ -190,6 +190,7 @@ CheckOptions ReadCommonCheckKeys(Fields& fields, const CheckDefaults& defaults) 
   check.interval = fields.Time("interval", defaults.interval, 1s, 1h);
   check.adapts_interval = !defaults.has_chosen_interval && !fields.Has("interval");
   check.timeout = fields.Time("timeout", defaults.timeout, 50ms, 30s);
+  check.allows_for_distance = !defaults.has_chosen_timeout && !fields.Has("timeout");
   check.pages = fields.Bool("page", false);
   ReadCheckLabels(fields, check);
   return check;

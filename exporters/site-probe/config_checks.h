@@ -12,6 +12,7 @@ struct CheckDefaults {
   Duration public_interval = {}, public_timeout = {};
   bool has_chosen_interval = false;  // The user has set it for all checks.
   bool follows_redirects = true;
+  bool has_chosen_timeout = false;
 };
 
 int ReadIpVersion(Fields& fields, int or_else);

@@ -26,7 +26,7 @@ constexpr TargetKind kAnchorTarget{"site_anchor"};
 constexpr TargetKind kWireguardTarget{"site_wireguard"};
 
 // A poll may try a second address.
-Duration CheckDeadline(const CheckOptions& check) { return 2 * check.timeout + kMargin; }
+Duration CheckDeadline(const CheckOptions& check) { return 2 * check.timeout + ReserveForDistance(check) + kMargin; }
 
 // Reads the clocks of servers that are polled anyway. Only certificates depend on the clock.
 void AddClocks(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, std::vector<Target>& targets) {
@@ -46,7 +46,7 @@ void AddSite(const std::shared_ptr<SitesBoard>& board, const SitesOptions& all, 
   for (auto& address : site.addresses) {
     const auto endpoint = SharedEndpointFor(AtAddress(all.path, address), all.network);
     const std::string name = site.name + " " + kPublicCheck + (first ? " " + address : "");
-    AddTarget(targets, kPublicTarget, name, all.path.timeout + kMargin)
+    AddTarget(targets, kPublicTarget, name, all.path.timeout + ReserveForDistance(all.path) + kMargin)
         .Make<PublicEye>(board, site.name, address, all.path.interval, endpoint);
     if (!first) first = endpoint;
   }
@@ -77,13 +77,13 @@ std::vector<Target> TargetsOf(const std::shared_ptr<SitesBoard>& board) {
         .Make<CheckEye>(board, no_site, check, all.network, std::shared_ptr<SharedEndpoint>());
   }
   for (auto& resolver : all.resolvers) {
-    AddTarget(targets, kPathTarget, resolver.name, all.longest_path() + kMargin)
+    AddTarget(targets, kPathTarget, resolver.name, all.longest_path() + ReserveForDistance(all.path) + kMargin)
         .Make<PathEye>(board, resolver.name, resolver.server, resolver.role == ResolverRole::kClients, all.path,
                        all.Addresses(), all.network);
   }
   AddClocks(board, all, targets);
   for (auto& anchor : all.anchors) {
-    AddTarget(targets, kAnchorTarget, anchor.name, anchor.timeout + kMargin)
+    AddTarget(targets, kAnchorTarget, anchor.name, anchor.timeout + ReserveForDistance(anchor) + kMargin)
         .Make<AnchorEye>(board, anchor, all.network);
   }
   if (!all.wireguard.file.empty()) {

@@ -1,6 +1,9 @@
 #include "exporters/site-probe/eyes/check.h"
 
+#include <algorithm>
+
 #include "common/net/ca_store.h"
+#include "common/net/distance.h"
 #include "common/system/network_fault.h"
 
 Reason ReasonOfLookup(const absl::Status& status) {
@@ -50,9 +53,32 @@ void JudgeTrust(const TlsOptions& tls, CheckResult& result) {
   }
 }
 
-CheckResult Try(const CheckOptions& check, const NetworkPolicy& network, const Deadline& deadline,
-                KeptConnection* kept) {
-  const Deadline until = deadline.AtMost(check.timeout);
+namespace {
+
+bool HasTimedOut(const CheckResult& result) {
+  using enum Reason;
+  constexpr Reason kTimeouts[] = {kConnectTimeout, kTlsTimeout, kNoAnswer, kSlowHeaders, kSlowBody, kNoReply};
+  return std::ranges::count(kTimeouts, result.reason) > 0;
+}
+
+// A ping or a DNS query opens no connection, and needs no allowance: its timeout is enough to send it three times.
+Connecting ConnectingOf(const CheckResult& result) {
+  const auto time_of = [&](HttpPhase phase) { return result.phases.at(static_cast<std::size_t>(phase)); };
+  const int redirects = result.wire.redirects;
+  if (result.reason != Reason::kConnectTimeout && result.reason != Reason::kUnreachable)
+    return {.has_succeeded = true, .took = time_of(HttpPhase::kConnect), .connections = redirects + 1};
+  // The time for the last connection says nothing, but each response before it took at least a round trip.
+  return {.has_succeeded = redirects > 0, .took = time_of(HttpPhase::kWait), .connections = redirects};
+}
+
+std::string TimeoutKeyOf(const CheckOptions& check) {
+  if (check.name == kPublicCheck) return "defaults.timeout";
+  return check.name == kProviderCheck ? "provider.timeout" : "the timeout of the check";
+}
+
+CheckResult TryOnce(const CheckOptions& check, const NetworkPolicy& network, const Deadline& deadline,
+                    KeptConnection* kept, Duration allowance) {
+  const Deadline until = deadline.AtMost(check.timeout + allowance);
   NetworkPolicy own_network = network;
   own_network.ip_version = check.ip_version;
   struct Kinds {
@@ -64,5 +90,22 @@ CheckResult Try(const CheckOptions& check, const NetworkPolicy& network, const D
     CheckResult operator()(const PingCheck& c) const { return TryPing(c, network, until); }
     CheckResult operator()(const DnsCheck& c) const { return TryDns(c, network, until); }
   };
-  return std::visit(Kinds{own_network, until, kept}, check.what);
+  CheckResult result = std::visit(Kinds{own_network, until, kept}, check.what);
+  if (check.allows_for_distance) result.allowance = NextAllowance(allowance, ConnectingOf(result));
+  if (HasTimedOut(result)) result.detail += " (see " + TimeoutKeyOf(check) + ")";
+  return result;
+}
+
+}  // namespace
+
+CheckResult Try(const CheckOptions& check, const NetworkPolicy& network, const Deadline& deadline, KeptConnection* kept,
+                Duration allowance) {
+  CheckResult result = TryOnce(check, network, deadline, kept, allowance);
+  const bool has_failed = HasTimedOut(result) && (kept == nullptr || !kept->waits());
+  if (!has_failed || !HadTooLittleTime(check.timeout, result.allowance - allowance)) return result;
+  return TryOnce(check, network, deadline, kept, result.allowance);
+}
+
+Duration ReserveForDistance(const CheckOptions& check) {
+  return check.allows_for_distance ? check.timeout + kMaxAllowance : Duration::zero();
 }

@@ -47,8 +47,11 @@ struct KeptConnection {
   bool waits() const { return client != nullptr && client->waits(); }
 };
 
+// `allowance` is that of the previous result. An attempt that shows it to be much too small is repeated at once.
 CheckResult Try(const CheckOptions& check, const NetworkPolicy& network, const Deadline& deadline,
-                KeptConnection* kept = nullptr);
+                KeptConnection* kept = nullptr, Duration allowance = {});
+// How much longer than the check's timeout Try() may take for a distant server.
+Duration ReserveForDistance(const CheckOptions& check);
 
 // Try() calls one of these, according to the kind of check.
 CheckResult TryHttp(const HttpCheck& check, const NetworkPolicy& network, const Deadline& deadline,

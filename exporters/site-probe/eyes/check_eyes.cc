@@ -29,7 +29,7 @@ Next PublicEye::Look(const Deadline& due) {
 
 // One echo is enough for a healthy host. After a loss, more of them make its share precise.
 CheckResult CheckEye::TryCheck(const Deadline& deadline) {
-  if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network_, deadline, &connection_);
+  if (!std::holds_alternative<PingCheck>(check_.what)) return Try(check_, network_, deadline, &connection_, allowance_);
   CheckOptions ping = check_;
   if (lossy_polls_ > 0)
     std::get<PingCheck>(ping.what).counted_echoes = static_cast<int>(check_.interval / kEchoSpacing);
@@ -60,6 +60,7 @@ Next CheckEye::Look(const Deadline& deadline) {
     return {.status = {}, .at = begin + std::min<Duration>(check_.interval, 1s), .tried = false};
 
   CheckResult result = TryCheck(deadline);
+  allowance_ = result.allowance;
   Next next{result.ToStatus(), schedule_.Next(result, begin, site_fails)};
   last_begin_ = begin;
   const bool passed = result.passed();

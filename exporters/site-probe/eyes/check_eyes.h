@@ -76,6 +76,7 @@ class PathEye : public Collector {
 
  private:
   DnsResult Resolve(const Deadline& deadline);
+  bool HasTimeForRequest(const Deadline& deadline) const;
   bool ReplaceBySiteNames(std::vector<std::string>& addresses, const Deadline& deadline);
   std::optional<SharedEndpoint::Response> RequestAt(const std::string& address, bool regular, const Deadline& deadline);
   CheckResult ClassifyForeign(const std::string& address, CheckResult result);
@@ -140,6 +141,7 @@ class CheckEye : public Collector {
   const std::shared_ptr<SharedEndpoint> site_endpoint_;
   CheckSchedule schedule_{site_ + " " + check_.name, check_};
   bool scheduled_ = false;
+  Duration allowance_{};
   int lossy_polls_ = 0;  // For so many more polls, a ping counts several echoes.
   std::optional<Instant> last_begin_;
   KeptConnection connection_{.resumes = true};

@@ -21,7 +21,8 @@ constexpr Duration kClockRetryInterval = 1min;
 Next AnchorEye::Look(const Deadline& due) {
   const std::string eye = "anchor " + check_.name;
   const auto [begin, deadline] = BeginPoll(*board_, eye, due);
-  const CheckResult result = Try(check_, network_, deadline);
+  const CheckResult result = Try(check_, network_, deadline, nullptr, allowance_);
+  allowance_ = result.allowance;
   const PollOutcome outcome = OutcomeOf(result.reason);
   // An error response or a refused connection proves the network as well as a success does.
   const Tri responded = outcome == PollOutcome::kLocalError ? Tri() : Tri(outcome != PollOutcome::kSilent);

@@ -26,6 +26,7 @@ class AnchorEye : public Collector {
   const std::shared_ptr<EyeBoard<SiteEvidence>> board_;
   const CheckOptions check_;
   NetworkPolicy network_;
+  Duration allowance_{};
 };
 
 // Returns the clock of the check's server in Unix seconds: the Date header, plus the Age of a cached response. The

@@ -84,6 +84,10 @@ DnsResult PathEye::Resolve(const Deadline& deadline) {
   return unknown;
 }
 
+bool PathEye::HasTimeForRequest(const Deadline& deadline) const {
+  return deadline.Left() >= check_.timeout + ReserveForDistance(check_);
+}
+
 CheckResult PathEye::ClassifyForeign(const std::string& address, CheckResult result) {
   const std::string leads_there = resolver_ + " leads to " + address;
   // For the resolver's clients this may be a server in their own network, and for the exporter another host or none.
@@ -134,7 +138,7 @@ std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const D
   bool regular = true;
   for (auto& address : dns.addresses) {
     const bool is_first = &address == &dns.addresses.front();
-    const bool may_try_more = !site.empty() && deadline.Left() >= check_.timeout;
+    const bool may_try_more = !site.empty() && HasTimeForRequest(deadline);
     if ((!is_first && !may_try_more) || SiteAt(address, sites_) != site) continue;
     auto response = RequestAt(address, std::exchange(regular, false), deadline);
     if (!response) continue;
@@ -148,7 +152,8 @@ std::optional<CheckResult> PathEye::RequestSite(const std::string& site, const D
 
 // If DNS returns several sites, each receives a share of the clients, so each is requested.
 std::optional<CheckResult> PathEye::RequestAsClient(const PathLook& look, ::Look& times, const Deadline& deadline) {
-  endpoint_.reset();
+  // No other eye may hold the endpoint of a foreign address, which knows its distance and its pending request.
+  const auto previous = std::exchange(endpoint_, nullptr);
   if (look.dns.addresses.empty()) return ResultWithoutRequest(look.dns.reason, look.dns.detail);
   std::set<std::string> requested;
   std::optional<CheckResult> worst;
@@ -173,7 +178,7 @@ void PathEye::CheckForeignAddresses(const PathLook& look, const Deadline& deadli
   for (auto& address : look.dns.addresses) {
     const bool is_beside_site = sends_clients_to_site && SiteAt(address, sites_).empty();
     if (!is_beside_site || foreign.results.size() >= kMaxForeignAddresses) continue;
-    auto response = deadline.Left() < check_.timeout ? std::nullopt : RequestAt(address, true, deadline);
+    auto response = HasTimeForRequest(deadline) ? RequestAt(address, true, deadline) : std::nullopt;
     foreign.results[address] = response ? std::optional(std::move(response->result)) : std::nullopt;
   }
   board_->Post({{"foreign " + resolver_, begin, Clock::now()}, std::move(foreign)});

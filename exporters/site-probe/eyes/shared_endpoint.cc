@@ -45,7 +45,7 @@ std::optional<Instant> SharedEndpoint::RetryAt() {
 
 void SharedEndpoint::Record(CheckResult result, KeptConnection connection, State& state) const {
   const Instant now = Clock::now();
-  const bool gives_up = now - state.sent >= kTimeoutsAwaited * check_.timeout;
+  const bool gives_up = now - state.sent >= kTimeoutsAwaited * check_.timeout + result.allowance;
   const bool timed_out_before = state.timed_out;
   state.timed_out = connection.waits() && (timed_out_before || gives_up);
   if (gives_up) connection.client.reset();
@@ -64,6 +64,7 @@ std::optional<SharedEndpoint::Response> SharedEndpoint::Poll(const std::string& 
   const Instant arrived = Clock::now();
   std::optional<Response> shared;
   KeptConnection connection;
+  Duration allowance{};
   // The eye that polls a silent server sends its next request at once, so the others may never find the endpoint idle.
   auto has_new_failure = [&](State& state) {
     const auto client = state.clients.find(eye);
@@ -91,12 +92,13 @@ std::optional<SharedEndpoint::Response> SharedEndpoint::Poll(const std::string& 
         if (shared || too_early) return false;
         state.busy = true;
         connection = std::move(state.connection);
+        if (state.last) allowance = state.last->result.allowance;
         if (!connection.waits()) state.sent = arrived;
         return true;
       });
   if (!sends) return shared;
 
-  CheckResult result = Try(check_, network_, deadline, &connection);
+  CheckResult result = Try(check_, network_, deadline, &connection, allowance);
   return state_.Change([&](State& state) {
     Record(std::move(result), std::move(connection), state);
     return state.DeliverTo(state.clients[eye]);
