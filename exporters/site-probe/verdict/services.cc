@@ -53,8 +53,11 @@ ServiceOptions CheckServiceOptions(const std::string& scope, bool pages, Duratio
 
 OutageWatch::Event RecordRequest(Service& service, const Attempt& attempt, const CheckResult& result, Duration timeout,
                                  const Now& now) {
-  // A late response proves that the server was still failing one timeout earlier.
-  const bool ends_outage_late = result.passed() && result.took() > timeout && service.open_outage();
+  timeout += result.allowance;
+  // A late response proves that the server was still failing one timeout earlier. Once another request has succeeded,
+  // it is only slow, or has lost a packet.
+  const bool is_first_success = result.passed() && service.open_outage() && !service.open_outage()->first_ok;
+  const bool ends_outage_late = is_first_success && result.took() > timeout;
   if (ends_outage_late) service.Attempted({Result::kFail, attempt.end - timeout, attempt.end}, now);
 
   // A request that hangs counts as two failures. The third must be another request, because only one of several servers

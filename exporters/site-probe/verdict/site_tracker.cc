@@ -79,7 +79,7 @@ SiteSnapshot SiteTracker::Snapshot(const SiteOptions& options, const Now& now) c
       site.causes.push_back({last_failure_->cause, name(), &kSomeRequestsFail, last_failure_->wording});
   }
   const std::optional<CheckResult>& last = site.public_check().last;
-  if (last && last->passed() && last->took() > timeout_) site.causes.push_back({&kSlow, name()});
+  if (last && last->passed() && last->took() > timeout_ + last->allowance) site.causes.push_back({&kSlow, name()});
   return site;
 }
 
