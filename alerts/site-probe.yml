@@ -2602,17 +2602,24 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A check counts if it is slow for every exporter for which it passes. Its value is 0. An exporter inside a site cannot
-      # see whether users reach it. It counts only while no exporter outside has a result.
+      # A site needs the cause, because only the exporter knows how much a distant site may exceed the objective. A check
+      # counts if it is slow for every exporter for which it passes. Its value is 0. An exporter inside a site cannot see
+      # whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteSlow
         expr: >-
           (
             (
-              min by (namespace, env, environment, team, target_site) (
-                site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
+              (
+                min by (namespace, env, environment, team, target_site) (
+                  site_check_duration_seconds{check="public"} and present_over_time(site_check_duration_seconds[89s])
+                )
+                > on (namespace, env, environment, team) group_left ()
+                  max by (namespace, env, environment, team) (site_slow_objective_seconds)
               )
-              > on (namespace, env, environment, team) group_left ()
-                max by (namespace, env, environment, team) (site_slow_objective_seconds)
+              and on (namespace, env, environment, team, target_site) label_replace(
+                ha_cause_info{service="site",cause="slow",exported_service=""},
+                "target_site", "$1", "scope", "(.+)"
+              )
             )
             or (
               (

@@ -509,11 +509,14 @@ RULES: list[Rule] = [
                 begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),
     alert(
         "SiteSlow", P2, for_="5m", site=TARGET_SITE,
-        why="A check counts if it is slow for every exporter for which it passes. Its value is 0.",
+        why="""
+            A site needs the cause, because only the exporter knows how much a distant site may exceed the objective. A check counts
+            if it is slow for every exporter for which it passes. Its value is 0.""",
         expr="""
             (
               min by (target_site) (fresh(site_check_duration_seconds{check="public"}))
               > on () group_left () max(site_slow_objective_seconds)
+                and on (target_site) label_replace(ha_cause_info{service="site",cause="slow"}, "target_site", "$1", "scope", "(.+)")
               or 0 * group by (target_site, check) (fresh(site_check_cause_info{cause="slow"}))
                 unless on (target_site, check) (
                   site_check_up == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"})

@@ -135,8 +135,8 @@ tests:
               summary: "home: 20% of the recent requests have failed, and others were served"
       - {eval_time: 10m, alertname: SiteRequestsFail}
 
-  - name: "SiteSlow: fires after five minutes above the objective, if no observer gets answers sooner; missing, and a site
-      that is down, are quiet"
+  - name: "SiteSlow: fires after five minutes above the objective, if no observer gets answers sooner; missing, a site
+      that is down, and one that is only far away are quiet"
     interval: 15s
     input_series:
       - {series: 'site_slow_objective_seconds{instance="x"}', values: 2x60}
@@ -144,6 +144,10 @@ tests:
       - {series: 'site_check_duration_seconds{target_site="b",check="public",instance="x"}', values: 3x60}
       - {series: 'site_check_duration_seconds{target_site="b",check="public",instance="y"}', values: 2x60}
       - {series: 'site_check_duration_seconds{target_site="c",check="public",instance="x"}', values: 3x60}
+      - {series: 'site_check_duration_seconds{target_site="far",check="public",instance="x"}', values: 3x60}
+      - {series: 'ha_cause_info{service="site",scope="home",cause="slow",instance="x"}', values: _x4 1x30 stale}
+      - {series: 'ha_cause_info{service="site",scope="b",cause="slow",instance="x"}', values: 1x60}
+      - {series: 'ha_cause_info{service="site",scope="c",cause="slow",instance="x"}', values: 1x60}
       - {series: 'ha_service_up{service="site",scope="c",instance="x"}', values: 0x60}
     alert_rule_test:
       - {eval_time: 345s, alertname: SiteSlow}

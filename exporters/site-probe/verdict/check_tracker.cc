@@ -67,7 +67,7 @@ void CheckTracker::CountDuration(const CheckResult& result) {
   // The wait for an address that this host cannot reach, or for a lost echo, says nothing about the server.
   Duration took = is_ping_ ? result.wire.round_trip : result.took();
   if (connects_in_turn_) took -= result.phases.at(kConnectPhase);
-  const int step = 2 * took >= timeout_ ? 1 : -kSlownessPerFastResponse;
+  const int step = 2 * took >= timeout_ + result.allowance ? 1 : -kSlownessPerFastResponse;
   if (result.passed()) slowness_ = std::clamp(slowness_ + step, 0, kMaxSlowness);
   if (service_ && service_->open_outage()) slowness_ = 0;
   const bool is_slow = slowness_ >= (is_slow_ ? 1 : kSlownessIfSlow);

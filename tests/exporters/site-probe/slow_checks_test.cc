@@ -90,6 +90,14 @@ TEST(SlowCheck, IsNotOneThatIsFarAway) {
   for (int poll = 0; poll < 40; ++poll) EXPECT_FALSE(web.Poll(result));
 }
 
+TEST(SlowCheck, IsNotALargePageThatIsFarAway) {
+  CheckResult result = ResultFor(Reason::kPassed);
+  result.phases = {0s, 300ms, 300ms, 300ms, 5s};
+  result.allowance = 3s;
+  Watched web;
+  for (int poll = 0; poll < 10; ++poll) EXPECT_FALSE(web.Poll(result));
+}
+
 TEST(SlowCheck, IsNotOneThatWaitsForADeadAddress) {
   CheckResult connected = ResultFor(Reason::kPassed);
   connected.phases = {0s, 5001ms, 0s, 0s, 0s};
