@@ -27,6 +27,10 @@ struct Summary {
     const bool has_unverified_file = snapshot.last_run && snapshot.last_run->outcome == LastRun::kUnverified;
     return snapshot.recovery.has_valid_backup.IsUnknown() || has_unverified_file;
   }
+  bool AwaitsFirstDownload() const {
+    const bool is_in_s3 = !snapshot.options.places.empty() && snapshot.options.places.at(0).source.s3;
+    return is_in_s3 && !snapshot.last_run && snapshot.newest_state == FileState::kUnchecked;
+  }
   bool MayLackData() const { return is_in_danger || !snapshot.shrunk.empty() || snapshot.damaged; }
   bool HasOffsitePlace() const {
     const auto& places = snapshot.options.places;
@@ -201,12 +205,16 @@ Report BackupsPage::Describe(const Now& now) {
   std::vector<Summary> backups;
   std::vector<Forecast> of_single_places;
   Report report;
+  bool has_other_doubt = false;
   for (auto& board : boards_) {
     const auto [snapshot, history] =
         board->With([&](const Backup& backup) { return std::pair(backup.Snapshot(now), backup.History()); });
     const std::vector<BackupFault> faults = FaultsOf(snapshot, now);
     const bool is_in_danger = !faults.empty() && faults.at(0).cause->level == FaultLevel::kDanger;
     backups.push_back({snapshot, StatusCardOf(snapshot, now), is_in_danger});
+    const Grade grade = LastOf(backups).card.grade;
+    const bool is_downloading = LastOf(backups).AwaitsFirstDownload() && faults.size() == 1;
+    has_other_doubt |= grade == Grade::kUnknown && !is_downloading;
     report.is_unprotected |= is_in_danger && IsUnprotected(snapshot, *faults.at(0).cause, now);
     for (const std::string& notice : {ArchivingNoticeOf(snapshot), DownloadNoticeOf(snapshot, now)})
       if (!notice.empty()) report.unmet_objectives.push_back(notice);
@@ -227,6 +235,7 @@ Report BackupsPage::Describe(const Now& now) {
   std::vector<DrillSnapshot> drills;
   if (drills_) drills = drills_->With([&](const Drills& all) { return all.Snapshot(now); });
   report.now = WithDrills(NowCardOf(backups), drills, now);
+  report.awaits_download = report.now.grade == Grade::kUnknown && !has_other_doubt;
   report.next = NextCardOf(backups, drills, now);
   report.tables.push_back(TableOf(backups, now));
   return report;
