@@ -139,6 +139,8 @@ void ObserveHandshake(ssl_ctx_st* context, TlsHandshake* handshake) {
   SSL_CTX_set_info_callback(context, OnTlsEvent);
 }
 
+bool HasPendingBytes(const ssl_st* connection) { return connection != nullptr && SSL_pending(connection) > 0; }
+
 std::optional<PeerCertificate> CertificateOf(const ssl_st* connection) {
   const STACK_OF(X509)* sent = connection != nullptr ? SSL_get_peer_cert_chain(connection) : nullptr;
   if (sk_X509_num(sent) <= 0) return std::nullopt;

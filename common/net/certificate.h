@@ -23,5 +23,8 @@ std::optional<PeerCertificate> CertificateOf(const ssl_st* connection);
 // What a completed handshake has agreed on.
 NegotiatedTls NegotiatedOf(const ssl_st* connection);
 
+// Whether OpenSSL holds the rest of a record that was read in part, which poll(2) does not show. False for null.
+bool HasPendingBytes(const ssl_st* connection);
+
 // Whether a server's TLS alert rejects the client's certificate. `requested` says whether the server asked for one.
 bool RejectsClientCertificate(int alert, bool requested);

@@ -159,6 +159,8 @@ bool Connection::HasLeftItsName() const {
 }
 
 int Connection::Wait(short events, const Deadline& deadline) const {
+  // libpq may read only half of a TLS record, if a proxy sends larger ones than PostgreSQL does.
+  if ((events & POLLIN) && HasPendingBytes(static_cast<const ssl_st*>(PQsslStruct(pq_->conn, "OpenSSL")))) return POLLIN;
   while (true) {
     const int ready = (wanted_ ? deadline.AtMost(100ms) : deadline).Wait(fd(), events);
     if (ready != 0 || deadline.Over() || !wanted_()) return ready;

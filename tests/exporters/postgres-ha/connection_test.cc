@@ -191,4 +191,27 @@ TEST(PostgresConnection, ALoginMayTakeLongerThanAQuery) {
   EXPECT_THAT(query.ToString(), HasSubstr("query_timeout"));
 }
 
+// The second record does not fit into the room that the first has left in libpq's buffer.
+TEST(PostgresConnection, AResponseInFullTlsRecordsDoesNotHang) {
+  const Certificate certificate("IP:127.0.0.1");
+  Peer peer([&](const Socket& s) {
+    Heard(s, '/');
+    Send(s, "S", Deadline::In(5s));
+    TlsSession session(s, certificate);
+    session.Answer(kWelcome);
+    const auto parameter = [](std::size_t size) {
+      const std::string body = std::string("a\0", 2) + std::string(size - 8, 'x') + '\0';
+      return std::string("S\0\0", 3) + static_cast<char>((size - 1) >> 8) + static_cast<char>(size - 1) + body;
+    };
+    const std::string end = Message('C', std::string("SHOW\0", 5)) + Message('Z', "I");
+    const std::string response = parameter(7000) + parameter(7000) + parameter(7000) + end;
+    session.Answer(response.substr(0, 5000));
+    session.Write(response.substr(5000));
+    session.Read();
+  });
+  ConnectionOptions options = To(peer);
+  options.sslmode = "require";
+  EXPECT_EQ(Connection(options).RunSimple({"show", "show"}, Deadline::In(10s)).status(), absl::OkStatus());
+}
+
 }  // namespace connection_test
