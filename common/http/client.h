@@ -74,10 +74,12 @@ struct HttpOptions {
   std::optional<HttpProxy> proxy = std::nullopt;
   bool notes_certificate = true;  // See net/server_certificates.h. Off for a caller that judges the certificate itself.
   std::optional<QueryTimeout> timeout = std::nullopt;  // Limits each request within its deadline. See net/patience.h.
+  // A kept connection hides that a proxy now leads to another server, or that the certificate has changed.
+  Duration keeps_connection_for = std::chrono::seconds(45);
   bool operator==(const HttpOptions&) const = default;
 };
 
-// GET, HEAD, POST, DELETE by one client for one server; keeps its connection for 45 s where the server allows it.
+// GET, HEAD, POST, DELETE by one client for one server; keeps its connection where the server allows it.
 // If the server has closed that connection meanwhile, the request is sent again over a new one.
 // Not for two threads at once. Only http and https, TLS 1.2 and later, paths as they are written, no redirects, no
 // proxy from the environment, names by Resolve(). One certificate store is shared by all clients

@@ -148,10 +148,8 @@ void NoteNewCertificate(HttpHandle& handle) {
   handle.certificate_noted = true;
 }
 
-// A kept connection would hide that a proxy now leads to another server, or that the certificate has changed.
-bool NeedsNewConnection(const HttpHandle& handle) {
-  constexpr Duration kLongestKept = std::chrono::seconds(45);
-  return !handle.sockets.empty() && !handle.transfer && Clock::now() - handle.connected_at > kLongestKept;
+bool NeedsNewConnection(const HttpHandle& handle, const HttpOptions& options) {
+  return !handle.sockets.empty() && !handle.transfer && Clock::now() - handle.connected_at > options.keeps_connection_for;
 }
 
 void InitialiseOnce() {
@@ -275,7 +273,7 @@ absl::StatusOr<std::unique_ptr<HttpHandle>> HttpHandle::For(const HttpUrl& url,
   const std::string& server = url.addresses.empty() ? url.host : url.addresses.front();
   const std::string tunnel_entry = proxy ? "::" + Bracketed(server) + ":" + url.port : "";  // of CURLOPT_CONNECT_TO
   std::string key = ResolveEntry(name, port, *addresses) + tunnel_entry;
-  if (reused != nullptr && reused->addresses == key && !NeedsNewConnection(*reused)) return std::move(reused);
+  if (reused != nullptr && reused->addresses == key && !NeedsNewConnection(*reused, options)) return std::move(reused);
   auto handle = std::make_unique<HttpHandle>();
   handle->easy = curl_easy_init();
   handle->multi = TakeMulti();

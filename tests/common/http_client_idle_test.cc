@@ -187,4 +187,19 @@ TEST(HttpClientIdle, AFailureOnANewConnectionIsNotRepeated) {
   }
 }
 
+TEST(HttpClientIdle, AnOldConnectionIsReplaced) {
+  for (const auto& [kept_for, connections] :
+       {std::pair<Duration, int>{std::chrono::hours(1), 1}, {Duration::zero(), 3}}) {
+    Peer peer([](const Socket& s) {
+      while (!ReadRequest(s).empty()) Send(s, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", Deadline::In(20s));
+    });
+    HttpOptions options;
+    options.keeps_connection_for = kept_for;
+    HttpClient client(options);
+    for (int i = 0; i < 3; ++i)
+      EXPECT_TRUE(client.Get("http://127.0.0.1:" + std::to_string(peer.port()), Deadline::In(20s)).ok());
+    EXPECT_EQ(peer.connections(), connections);
+  }
+}
+
 }  // namespace http_client_idle_test

@@ -144,6 +144,7 @@ class HttpAttempt {
     HttpOptions options = ClientOptionsOf(check_);
     options.memory = memory_;
     options.closes = !keeps();
+    options.keeps_connection_for = kMaxConnectionAge;
     if (kept_ != nullptr) {
       kept_->client = nullptr;
       kept_->since = Clock::now();
