@@ -286,8 +286,9 @@ absl::StatusOr<std::unique_ptr<HttpHandle>> HttpHandle::For(const HttpUrl& url,
   if (!handle->easy || !handle->multi || (handle->resolve == nullptr && !numeric) || (proxy && !handle->tunnel))
     return absl::ResourceExhaustedError("out of memory");
   handle->addresses = key;
-  if (options.notes_certificate && url.shown.starts_with("https:")) handle->tls_server = Bracketed(url.host) + ":" + url.port;
-  handle->SetUp(options);
+  const bool is_https = url.shown.starts_with("https:");
+  if (options.notes_certificate && is_https) handle->tls_server = Bracketed(url.host) + ":" + url.port;
+  handle->SetUp(options, is_https);
   return handle;
 }
 

@@ -95,7 +95,7 @@ struct HttpHandle {
                                                          const HttpOptions& options,
                                                          std::unique_ptr<HttpHandle>& reused,
                                                          const Deadline& deadline);
-  void SetUp(const HttpOptions& options);
+  void SetUp(const HttpOptions& options, bool is_https);
   // Starts the call, whose URL was parsed to `url`. InvalidArgument when the password cannot be read.
   absl::Status Begin(const HttpCall& call, const HttpUrl& url, const HttpOptions& options,
                      const Deadline& deadline);

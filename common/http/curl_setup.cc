@@ -135,7 +135,6 @@ void SetLimits(CURL* easy, const HttpOptions& options) {
   Set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
   Set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(options.http2 ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1));
   Set(easy, CURLOPT_PATH_AS_IS, 1L);
-  if (options.http2) Set(easy, CURLOPT_BUFFERSIZE, kHttp2BufferBytes);
   if (options.one_connection) Set(easy, CURLOPT_HAPPY_EYEBALLS_TIMEOUT_MS, kNeverMilliseconds);
 }
 
@@ -171,7 +170,8 @@ void SetTrust(CURL* easy, const TlsOptions& tls) {
 
 }  // namespace
 
-void HttpHandle::SetUp(const HttpOptions& options) {
+void HttpHandle::SetUp(const HttpOptions& options, bool is_https) {
+  if (options.http2 && is_https) Set(easy, CURLOPT_BUFFERSIZE, kHttp2BufferBytes);
   quick_ack = options.quick_ack;
   SetLimits(easy, options);
   SetCallbacks(*this);
