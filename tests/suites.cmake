@@ -132,6 +132,10 @@ checks(bench_judge always COMMAND ${tests}/bench/judge_test.py)
 checks(forecasts_score always COMMAND ${tests}/forecasts/score_test.py)
 checks(calm_judge always COMMAND ${tests}/false-alarms/judge_test.py)
 checks(calm servers tests/false-alarms tests/rig COMMAND ${tests}/false-alarms/run_test ${PROJECT_BINARY_DIR})
+foreach(setup postgres-alone redis-alone checks)
+  checks(distant_${setup} lab COMMAND ${tests}/false-alarms/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
+    PROPERTIES COST 100 PROCESSORS ${lab_slots})
+endforeach()
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
