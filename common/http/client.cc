@@ -14,7 +14,8 @@ std::optional<CURLcode> DriveByPhase(HttpHandle& handle, const Patience& patienc
   const HttpTrace& trace = handle.transfer->trace;
   while (trace.ended < HttpPhase::kWait) {
     const HttpPhase phase = trace.ended;
-    const auto ended = handle.Drive(patience.ForConnectionStep(deadline), [&] { return trace.ended != phase; });
+    const Deadline due = phase == HttpPhase::kConnect ? handle.transfer->connect_by : patience.ForConnectionStep(deadline);
+    const auto ended = handle.Drive(due, [&] { return trace.ended != phase; });
     if (ended || trace.ended == phase) return ended;
     if (phase == HttpPhase::kConnect && !handle.transfer->on_kept_connection)
       for (const HttpSocket& socket : handle.sockets) patience.NoteConnection(socket.fd);
@@ -92,7 +93,7 @@ absl::StatusOr<HttpReply> HttpClient::Send(const HttpCall& call, const Patience&
   connected_ = handle_->transfer != nullptr;
   if (auto s = Unanswered(patience.ForQuery(deadline)); !s.ok()) return s;
 
-  if (auto begun = handle_->Begin(call, *url, options_, patience.ForConnectionStep(deadline)); !begun.ok())
+  if (auto begun = handle_->Begin(call, *url, options_, patience.ForDialling(url->host, deadline)); !begun.ok())
     return begun;
   const Duration resolving = trace_.phases[0];
   auto reply = Finish(patience, deadline);

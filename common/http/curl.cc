@@ -316,6 +316,7 @@ absl::Status HttpHandle::Begin(const HttpCall& call, const HttpUrl& url,
   transfer->max_bytes = call.max_bytes > 0 ? call.max_bytes : options.max_bytes;
   transfer->url = call.url;
   transfer->shown = shown;
+  transfer->connect_by = deadline;
   transfer->on_kept_connection = !sockets.empty();
   transfer->truncates = call.truncates;
   transfer->handshake_only = call.handshake_only;

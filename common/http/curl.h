@@ -35,6 +35,7 @@ struct HttpTransfer {
   std::string url;    // as the caller gave it
   std::string shown;  // "GET http://host/path", the beginning of every error
   Instant begin = Clock::now();
+  Deadline connect_by{Instant::max()};
   char detail[CURL_ERROR_SIZE] = "";
   std::string sent, body;  // the request's and the answer's
   std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers{nullptr, curl_slist_free_all};

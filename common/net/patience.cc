@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/net/by_address.h"
+#include "common/net/net.h"
 #include "common/system/network_fault.h"
 
 namespace {
@@ -37,6 +38,15 @@ Deadline Patience::ForConnectionStep(const Deadline& poll) const {
 
 Deadline Patience::ForQuery(const Deadline& poll) const {
   return timeout_ && timeout_->is_configured ? poll.AtMost(timeout_->limit) : ForConnectionStep(poll);
+}
+
+Deadline Patience::ForDialling(const std::string& host, const Deadline& poll) const {
+  const Deadline for_one = ForConnectionStep(poll);
+  if (!timeout_ || host.starts_with('/')) return for_one;
+  const auto addresses = ResolveRoutable(host, for_one);
+  if (!addresses.ok() || addresses->size() == 1) return for_one;
+  const Deadline for_all = poll.AtMost(std::min(std::ssize(*addresses) * timeout_->limit, kDistantTimeout));
+  return Deadline(std::max(for_one.at(), for_all.at()));
 }
 
 bool Patience::IsDistant() const {

@@ -24,6 +24,10 @@ class Patience {
   Deadline ForConnectionStep(const Deadline& poll) const;
   Deadline ForQuery(const Deadline& poll) const;
 
+  // For a client that tries the addresses of `host` in turn. Each needs a round trip, although the server may not be
+  // known to be distant.
+  Deadline ForDialling(const std::string& host, const Deadline& poll) const;
+
   bool IsDistant() const;  // False until a response has shown it.
 
   // The TCP handshake on `fd` shows at once that a name now leads to a distant server.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/http/client.h"
+#include "tests/common/isolated.h"
 #include "tests/support/peer.h"
 
 using namespace std::chrono_literals;
@@ -87,6 +88,13 @@ TEST(Patience, LimitsAnHttpRequestWithinItsDeadline) {
   const auto reply = HttpClient(options).Get("http://127.0.0.1:" + std::to_string(frozen.port()), Deadline::In(1min));
   EXPECT_TRUE(absl::IsDeadlineExceeded(reply.status())) << reply.status();
   EXPECT_THAT(reply.status().ToString(), testing::HasSubstr("(see query_timeout)"));
+}
+
+// Two shares of 250 ms would never reach a server that has become distant, or was silent at the start.
+ISOLATED_TEST(PatienceIsolated, EachAddressOfANameGetsTheWholeStep) {
+  Of().NoteResponse(1ms);
+  CHECK_THAT(Lasts(500ms, [] { return Of().ForDialling("127.0.0.1", kNever); }));
+  CHECK_THAT(Lasts(1s, [] { return Of().ForDialling("pair", kNever); }));
 }
 
 }  // namespace patience_test

@@ -13,7 +13,7 @@ AnchorEye::AnchorEye(std::shared_ptr<EyeBoard<Evidence>> board, HostPort anchor,
 
 Next AnchorEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
-  auto socket = Dial(anchor_.host, anchor_.port, patience_.ForConnectionStep(deadline));
+  auto socket = Dial(anchor_.host, anchor_.port, patience_.ForDialling(anchor_.host, deadline));
   bool refused = IsRefused(socket.status());
   if (socket.ok() || refused) patience_.NoteResponse(Clock::now() - begin);
   board_->Post({{eye_, begin, Clock::now()}, {}, AnchorLook{socket.ok() || refused}});

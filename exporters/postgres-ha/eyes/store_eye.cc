@@ -8,7 +8,7 @@ namespace {
 
 // The kernel accepts connections even for a frozen server, but only a running one closes them when the client does.
 absl::Status CheckServerRuns(const HostPort& server, const Patience& patience, const Deadline& deadline) {
-  const auto socket = Dial(server.host, server.port, patience.ForConnectionStep(deadline));
+  const auto socket = Dial(server.host, server.port, patience.ForDialling(server.host, deadline));
   if (!socket.ok()) return socket.status();
   shutdown(socket->fd(), SHUT_WR);
   const Instant asked = Clock::now();

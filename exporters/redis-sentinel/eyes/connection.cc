@@ -67,7 +67,7 @@ absl::Status RedisConnection::Dial(const Deadline& deadline) {
   if (refusal_ && refusal_->password == password_ && Clock::now() < refusal_->until)
     return refusal_->why;
   refusal_.reset();
-  auto connected = stream_.ConnectSocket(patience_.ForConnectionStep(deadline));
+  auto connected = stream_.ConnectSocket(patience_.ForDialling(host(), deadline));
   if (!connected.ok()) return Refused(connected);
   patience_.NoteConnection(stream_.fd());
   return absl::OkStatus();
