@@ -17,9 +17,32 @@ TEST(MovedServers, FiveSessionsElsewhereAreAMove) {
   EXPECT_EQ(After("b"), Move::kCertain);
 }
 
-TEST(MovedServers, TheNewPlaceMayHaveSeveralServers) { EXPECT_EQ(After("abcbcb"), Move::kCertain); }
+TEST(MovedServers, TheNewPlaceMayBeABalancer) {
+  EXPECT_EQ(After("a"), Move::kNone);
+  for (int round = 0; round < 19; ++round) EXPECT_NE(After("bc"), Move::kCertain) << round;
+  EXPECT_EQ(After("bc"), Move::kCertain);
+}
 
-TEST(MovedServers, AMoveBackAndForthIsFollowedAsQuickly) { EXPECT_EQ(After("abbbbbbaaaaabbbbb"), Move::kCertain); }
+TEST(MovedServers, ABalancerOverManyServersIsNoMove) {
+  for (int round = 0; round < 20; ++round)
+    for (const char* server : {"a", "b", "c", "d", "e", "f", "g", "h"}) EXPECT_NE(After(server), Move::kCertain);
+}
+
+// Each replacement takes the kept session to the server that the balancer then avoids.
+TEST(MovedServers, ABalancerThatAvoidsTheKeptSessionIsFollowedEverMoreRarely) {
+  std::string kept = "a", other = "b";
+  NoteNewSession("leastconn", kept);
+  int replacements = 0;
+  for (int sessions = 0; sessions < 2000; ++sessions) {
+    NoteNewSession("leastconn", other);
+    if (MoveAwayFrom("leastconn", kept) != Move::kCertain) continue;
+    std::swap(kept, other);
+    ++replacements;
+  }
+  EXPECT_EQ(replacements, 4);
+}
+
+TEST(MovedServers, AMoveBackIsFollowedAsQuickly) { EXPECT_EQ(After("baaaaabbbbb"), Move::kCertain); }
 
 TEST(MovedServers, ALoadBalancerHasMovedOnlyAfterFortySessions) {
   EXPECT_EQ(After("aba" + std::string(39, 'b')), Move::kNone);

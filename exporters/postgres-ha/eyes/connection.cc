@@ -2,7 +2,6 @@
 
 #include <libpq-fe.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <set>
 
@@ -95,7 +94,6 @@ struct Connection::Libpq {
   PostgresPollingStatusType poll = PGRES_POLLING_WRITING;
   int syncs_due = 0;                // groups of an earlier call that are not answered yet
   bool owned = false;
-  std::string address;              // numeric, as it was dialled
   Instant ready_at;
   std::set<std::string> prepared;   // also those whose response is still due
   bool goodbye = false, fatal = false, crash = false;
@@ -150,12 +148,6 @@ bool Connection::owns_session() const { return pq_ && pq_->owned; }
 std::string Connection::Where() const {
   if (options_.host.empty()) return "postgres";
   return options_.port ? ToText({options_.host, options_.port}) : options_.host;
-}
-
-bool Connection::HasLeftItsName() const {
-  if (!open() || options_.host.empty() || options_.host.starts_with('/')) return false;
-  const auto addresses = Resolve(options_.host, Deadline(Clock::now()));
-  return addresses.ok() && std::ranges::count(*addresses, pq_->address) == 0;
 }
 
 int Connection::Wait(short events, const Deadline& deadline) const {
@@ -244,7 +236,6 @@ absl::Status Connection::Start(const std::string& password, const Deadline& dead
   keys.push_back(nullptr);
   values.push_back(nullptr);
   pq_ = std::make_unique<Libpq>();
-  pq_->address = address;
   pq_->conn = PQconnectStartParams(keys.data(), values.data(), 0);
   if (!pq_->conn) {
     answer_ = Answer::kLocalError;

@@ -95,8 +95,6 @@ class Connection {
   int sessions() const { return sessions_; }  // opened so far
   bool open() const;
   std::string Where() const;  // host:port, as it is configured
-  // Whether the name no longer has the address that the open session has dialled.
-  bool HasLeftItsName() const;
   const Patience& patience() const { return patience_; }
   const std::string& host() const { return options_.host; }
   bool pooled() const { return !takes_options_; }  // PgBouncer is on the way

@@ -141,7 +141,6 @@ Next PostgresEye::Look(const Deadline& due) {
   if (responded) ReadWhatIsDue(look, begin, deadline);
   TestForShutdown(look, deadline.AtMost(kLongestWaitBetweenPolls));
   RenewSharedSession(begin);
-  FollowName();
   board_->With([&](const DataSet& d) {
     distrusted_ = d.clients().Distrusts(member_, Clock::now());
     replicates_ = !d.members().IsAlone() || !look.synchronous_standby_names.empty();
@@ -199,15 +198,6 @@ void PostgresEye::RenewSharedSession(Instant now) {
   if (renew_at_ && session_.connection().answer() == Answer::kAnswered) session_.connection().Close();
   renew_after_ = renew_at_ ? std::min(2 * renew_after_, kLongestRenewal) : kFirstRenewal;
   renew_at_ = now + renew_after_;
-}
-
-// Without the canary's logins, only the name shows that the server has moved.
-void PostgresEye::FollowName() {
-  const bool has_frequent_canary = board_->With([&](const DataSet& d) {
-    const SiteOptions* site = d.options().Site(member_.site);
-    return site == nullptr || (site->canary_interval > 0s && site->canary_interval <= kLongestHoldUp);
-  });
-  if (!has_frequent_canary && session_.connection().HasLeftItsName()) session_.connection().Close();
 }
 
 // The page is to say how it is at that moment, so this is a look, too. One that is not answered

@@ -29,7 +29,6 @@ class PostgresEye : public Collector {
   void ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const Deadline& deadline);
   Instant NextPoll(const SqlLook& look, Instant begin) const;
   void RenewSharedSession(Instant now);
-  void FollowName();
   void TestForShutdown(const SqlLook& look, const Deadline& deadline);
 
   const std::shared_ptr<DataSetBoard> board_;

@@ -150,7 +150,8 @@ Move Session::MoveFrom(double start_unix_seconds) const {
 
 absl::Status Session::Resume(const Deadline& deadline) {
   asked_at_ = Clock::now();
-  if (identified_ == connection_.sessions() && connection_.open() && MoveFrom(start_unix_seconds_) == Move::kCertain)
+  const bool is_kept = connection_.open() && identified_ == connection_.sessions();
+  if (is_kept && HasMoved(connection_.host(), connection_.Where(), ProcessOf(start_unix_seconds_), connection_.fd()))
     connection_.Close();
   if (connection_.open()) {
     auto listened = connection_.Listen();

@@ -105,7 +105,9 @@ void RedisConnection::Identify(const std::string& run_id) {
 void RedisConnection::CloseIfMoved() {
   if (!open()) return;
   if (run_id_.empty()) run_id_ = LastServerAt(address_);
-  if (MoveAwayFrom(address_, run_id_) == Move::kCertain) Close();
+  if (!HasMoved(host(), address_, run_id_, fd())) return;
+  Close();
+  has_moved_ = true;
 }
 
 void RedisConnection::CloseIfEnded() {

@@ -1,6 +1,7 @@
 #pragma once
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -63,6 +64,7 @@ class RedisConnection {
   // have reached the same server as the last one before it that did.
   void Identify(const std::string& run_id);
   void CloseIfMoved();
+  bool TakeMove() { return std::exchange(has_moved_, false); }  // Whether it has done so since the last call.
   const Patience& patience() const { return patience_; }
 
   void Close() { stream_.Close(); }
@@ -97,6 +99,7 @@ class RedisConnection {
   int sessions_ = 0;
   std::string password_, run_id_;  // of this session
   int identified_session_ = 0;
+  bool has_moved_ = false;
   bool auth_unsent_ = false, auth_unanswered_ = false;
   bool names_default_user_ = false;  // AUTH then causes no error on a server without a password.
   std::size_t late_replies_ = 0;

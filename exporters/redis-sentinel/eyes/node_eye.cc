@@ -35,8 +35,9 @@ absl::StatusOr<Info> TakeInfo(const absl::StatusOr<Reply>& reply) {
 
 void NodeEye::Recognise(const Info& info) {
   connection_.Identify(info.run_id);
+  const bool is_other_server = connection_.TakeMove();
   if (info.run_id.empty() || info.run_id == run_id_) return;
-  restarts_ += !run_id_.empty();
+  restarts_ += !run_id_.empty() && !is_other_server;
   run_id_ = info.run_id;
   if (has_sentinels_) renames_.Begin();
 }
