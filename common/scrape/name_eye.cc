@@ -8,6 +8,7 @@ namespace {
 
 constexpr Duration kLookupInterval = std::chrono::seconds(5);
 constexpr Duration kFastLookupInterval = std::chrono::seconds(1);
+constexpr Duration kLookupTimeout = std::chrono::seconds(3);
 // A server logs each login that it rejects.
 constexpr Duration kPauseAfterRejection = std::chrono::seconds(30);
 
@@ -17,7 +18,7 @@ Next NameEye::Look(const Deadline& deadline) {
   const Instant begin = Clock::now();
   // The name of a single server costs no more lookups than its connections need anyway.
   const Duration max_age = several_servers_ ? kFastLookupInterval / 2 : Duration::max();
-  const auto addresses = ResolveServers(name_.host, max_age, deadline);
+  const auto addresses = ResolveServers(name_.host, max_age, deadline.AtMost(kLookupTimeout));
   NameLook look{name_};
   if (addresses.ok()) {
     if (!several_servers_ && begin >= compare_from_) Compare(*addresses, deadline);

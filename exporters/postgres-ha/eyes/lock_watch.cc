@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 
+#include "common/net/patience.h"
 #include "common/text/base64.h"
 #include "common/text/json_writer.h"
 #include "exporters/postgres-ha/eyes/http_access.h"
@@ -27,6 +28,7 @@ LockWatch::LockWatch(const EtcdOptions& options, std::optional<QueryTimeout> tim
     : prefix_(options.prefix),
       tell_(std::move(tell)),
       check_interval_(check_interval),
+      timeout_(timeout),
       stream_(WithoutUser(ToHttpOptions(options.http, timeout))) {
   for (auto& url : options.endpoints)
     clients_.push_back(std::make_unique<EtcdClient>(url, ToHttpOptions(options.http, timeout)));
@@ -42,12 +44,14 @@ absl::Status LockWatch::Connect(const Deadline& deadline) {
   long long from = (resumes ? revision_ : keys->newest) + 1;
   const JsonValue range = RangeRequest(prefix_, {{"start_revision", std::to_string(from)}});
   std::string request = JsonValue(JsonObject{{"create_request", range}}).text();
-  if (auto s = client.Watch(stream_, request, deadline); !s.ok()) return s;
+  const Patience patience(client.endpoint(), timeout_);
+  if (auto s = client.Watch(stream_, request, patience.ForConnectionStep(deadline)); !s.ok())
+    return patience.NoteResult(s, deadline);
   // The first line says whether it may watch.
-  auto lines = stream_.ReadLines(deadline);
+  auto lines = stream_.ReadLines(patience.ForQuery(deadline));
   if (!lines.ok()) return lines.status();
   if (lines->empty())
-    return absl::DeadlineExceededError(client.endpoint() + ": the watch does not start");
+    return patience.NoteResult(absl::DeadlineExceededError(client.endpoint() + ": the watch does not start"), deadline);
   auto first = ParseEtcdWatch(lines->front(), prefix_, Now::Read());
   if (!first.ok()) return first.status();
   Connected(*std::move(keys), resumes);
@@ -107,6 +111,9 @@ absl::Status LockWatch::Check(const Deadline& deadline) {
   if (!body.ok()) return body.status();
   auto changed = ParseEtcdRevision(*body);
   if (!changed.ok()) return changed.status();
+  // A revision never falls, so the name leads to another etcd than the stream does.
+  if (const auto keys = ParseEtcdRange(*body, prefix_, Now::Read()); keys.ok() && keys->newest < late_until_)
+    return absl::OutOfRangeError(clients_[current_]->endpoint() + ": the revision is lower than that of the watch");
   bool behind = *changed > revision_;
   if (behind && behind_)
     return absl::DeadlineExceededError(clients_[current_]->endpoint() +

@@ -44,6 +44,7 @@ class LockWatch {
   const std::string prefix_;
   const std::function<void(DcsLook)> tell_;
   const Duration check_interval_;
+  const std::optional<QueryTimeout> timeout_;
   std::vector<std::unique_ptr<EtcdClient>> clients_;  // one for each endpoint
   std::size_t current_ = 0;                           // of them, that of the stream
   HttpStream stream_;

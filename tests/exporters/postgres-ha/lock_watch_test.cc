@@ -120,6 +120,14 @@ TEST_F(LockWatchTest, StartsOverWhenItsPlaceIsCompacted) {
   EXPECT_EQ(From(first_), "96");
 }
 
+TEST_F(LockWatchTest, StartsOverWhenItsEndpointsLeadToANewEtcd) {
+  EXPECT_THAT(Told(1), ElementsAre("connected pg1"));
+  for (FakeEtcd* etcd : {&first_, &second_})
+    etcd->state().With([](auto& s) { s.revision = 3, s.lock_revision = 2, s.holder = "pg9"; });
+  EXPECT_THAT(Told(2), ElementsAre("lost", "connected pg9"));
+  EXPECT_EQ(From(second_), "4");
+}
+
 TEST_F(LockWatchTest, AnEndpointThatHangsIsLeft) {
   Look();
   EXPECT_THAT(Told(1), ElementsAre("connected pg1"));
