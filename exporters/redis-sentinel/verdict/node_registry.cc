@@ -136,6 +136,7 @@ const WatchedNode& NodeRegistry::Of(const std::string& name) const {
 void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result result, Standing standing) {
   WatchedNode& node = nodes_.at(look.node);
   if (look.info) CountRejections(look, standing, e.end, node);
+  if (node.last && node.last->is_distant != look.is_distant) node.quickest_poll.reset();
   node.last = look;
   if (node.result != Result::kOk) node.writable_since = e.end;
   node.result = result;

@@ -246,8 +246,11 @@ TEST(Writability, FailingCanaryOverridesInfo) {
 TEST(Writability, BlockedWritesAreNoticedAtADistance) {
   Replay r;
   r.Step(AllSentinels(0, k1));
+  r.Step(NodeEvidence(0.5, 0.501, k1, MasterInfo()));  // It was on the LAN at first.
   for (double t = 1; t < 10; ++t) {
-    r.Step(NodeEvidence(t, t + 0.3, k1, MasterInfo()));
+    RedisEvidence poll = NodeEvidence(t, t + 0.3, k1, MasterInfo());
+    std::get<NodeLook>(poll.seen).is_distant = true;
+    r.Step(poll);
     r.Step(Wrote(t + 0.5, t < 3 ? absl::OkStatus() : kHangs));
   }
   EXPECT_EQ(r.Value("ha_service_up"), 0);
