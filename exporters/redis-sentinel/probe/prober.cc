@@ -74,8 +74,9 @@ class KeyBatch {
   std::vector<Entry> entries_;
 };
 
-RedisConnectionOptions WithoutPause(RedisConnectionOptions options) {
+RedisConnectionOptions ForDropIn(RedisConnectionOptions options, Duration timeout) {
   options.pause_after_rejection = {};
+  options.timeout = {.limit = timeout, .key = "REDIS_EXPORTER_CONNECTION_TIMEOUT"};
   return options;
 }
 
@@ -93,8 +94,8 @@ ServerProber::ServerProber(std::shared_ptr<DeploymentBoard> board, std::string s
       is_drop_in_(drop_in_timeout.has_value()),
       timeout_(drop_in_timeout.value_or(ProbeTimeout(poll_timeout).LongestPoll())),
       keys_(std::move(keys)),
-      connection_(is_drop_in_ ? WithoutPause(std::move(options))
-                              : WithTimeout(std::move(options), ProbeTimeout(poll_timeout))) {}
+      connection_(drop_in_timeout ? ForDropIn(std::move(options), *drop_in_timeout)
+                                  : WithTimeout(std::move(options), ProbeTimeout(poll_timeout))) {}
 
 absl::Status ServerProber::Probe(const Deadline& deadline, ProbePage& out) {
   const Deadline end = deadline.AtMost(timeout_);
