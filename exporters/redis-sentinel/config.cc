@@ -280,7 +280,8 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   if (fields.Has("read_settings")) o.read_settings = fields.Bool("read_settings", false);
   o.persistence = fields.Choice("persistence", "", kPersistences);
   o.canary = ReadCanary(fields.Map("canary"));
-  o.query_timeout = ReadQueryTimeout(fields);
+  // The user of a drop-in cannot set the key for a slow server.
+  o.query_timeout = ReadQueryTimeout(fields, o.drop_in_server ? QueryTimeout{2s} : QueryTimeout{});
   o.look_deadline = o.query_timeout.limit;
   return o;
 }

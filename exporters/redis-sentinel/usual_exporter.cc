@@ -122,9 +122,8 @@ absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
   const HostPort server{url->address.host, url->address.port};
   const std::string name = DeploymentName(server);
   UsualConfiguration configuration{.yaml = "", .targets = {ProbeName(name, ToText(server))}};
-  // A drop-in's server may be far away, and its user cannot set query_timeout.
   std::vector<std::string> entries = {"name: " + Quoted(name), "servers: " + QuotedList({ToText(server)}),
-                                      "query_timeout: 2s", url->address.tls ? RedisTlsEntry() : ""};
+                                      url->address.tls ? RedisTlsEntry() : ""};
   for (const auto& entry :
        {AuthEntry(*url, configuration.warnings), KeysEntry(configuration.warnings), DropInEntry()}) {
     if (!entry.ok()) return entry.status();

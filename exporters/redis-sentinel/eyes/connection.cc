@@ -211,7 +211,9 @@ absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Dead
   if (!is_waiting()) caught_up_ = Clock::now();
   if (auto opened = Open(poll); !opened.ok()) return opened;
   const Instant asked = Clock::now();
-  const Deadline deadline = patience_.ForQuery(poll);
+  Deadline deadline = patience_.ForQuery(poll);
+  // After a lost packet, the long replies of a distant server take many round trips. Each gets the default limit anew.
+  const bool waits_for_each = options_.timeout && !options_.timeout->is_configured && patience_.IsDistant();
   reader_.BeginBatch();
   auto sent = Send(batch, deadline);
   Results results;
@@ -235,6 +237,7 @@ absl::StatusOr<Results> RedisConnection::Exchange(const Batch& batch, const Dead
       if (!hung_up || options_.stream.tls || IsUnixSocket(host())) return reply.status();
       return Reworded(reply.status(), std::string(reply.status().message()) + " (does this port require TLS?)");
     }
+    if (waits_for_each) deadline = patience_.ForQuery(poll);
     if (reply->type == Reply::kError) results.push_back(ErrorOf(reply->text));
     else results.push_back(*std::move(reply));
   }

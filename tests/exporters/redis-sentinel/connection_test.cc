@@ -325,4 +325,19 @@ TEST(Connection, ASlowHandshakeIsContinuedByTheNextPoll) {
   EXPECT_EQ(peer.connections(), 1);
 }
 
+TEST(Connection, EachReplyOfADistantServerGetsTheDefaultLimitAnew) {
+  for (const bool is_configured : {false, true}) {
+    Peer peer([](const Socket& s) {
+      for (int replies = 0; replies < 5 && HeardCommand(s, {"INFO"}); ++replies) {
+        Deadline::In(500ms).Sleep();  // This is the link.
+        Say(s, ":1\r\n");
+      }
+      AwaitClose(s);
+    });
+    RedisConnection connection(WithTimeout(To(peer), {.limit = 2s, .is_configured = is_configured}));
+    connection.patience().NoteResponse(300ms);
+    EXPECT_EQ(connection.Run(Batch(5, {"INFO"}), Deadline::In(1min)).ok(), !is_configured);
+  }
+}
+
 }  // namespace connection_test
