@@ -15,7 +15,7 @@ constexpr Duration kLoginAtMost = 15s;
 // Requests are begun for two timeouts; the last one may be for drift, which are five.
 constexpr int kTimeoutsAPoll = 2, kTimeoutsAtLast = 5;
 constexpr double kLongestUptimeSeconds = 1e9;  // A longer one would overflow the clock.
-constexpr Duration kLookupAtMost = 500ms;      // It goes on in the background, and the requests wait for it anyway.
+constexpr Duration kLookupAtMost = 500ms;      // A slower DNS lookup finishes in the background.
 constexpr Duration kSameStartWithin = 10s;     // The uptime may arrive late.
 
 std::optional<ApiMode> Given(ApiMode mode) {

@@ -30,8 +30,9 @@ class ReplyWait {
 
   // The fastest response of this look, or else that of the last one with any.
   Duration RoundTrip(const DnsLook& look) const;
-  // How often to send the only query of a look during a failure. On the LAN, silence that goes on is not worth a second
-  // datagram, which would halve the rate of these looks. Anywhere else, a lost one would be taken for a new result.
+  // During a failure, each poll asks one query, and sends it at most this many times. A LAN server that keeps timing
+  // out gets no retry, which would halve the poll rate. In all other cases, a retry keeps one lost packet from
+  // changing the result.
   int sends_of_knock() const { return extended_ || timeouts_ == 0 || is_distant_ ? 2 : 1; }
   Duration wait() const { return extended_ ? std::max(timeout_, std::min(3 * timeout_, kClientTimeout)) : timeout_; }
 
