@@ -23,6 +23,8 @@
 #include "common/endpoint/http_proxy.h"
 #include "common/log.h"
 #include "common/system/internal_error.h"
+#include "common/system/state_files.h"
+#include "common/text/key_variable.h"
 #include "common/text/redact.h"
 #include "common/text/strings.h"
 #include "common/verdict/cause.h"
@@ -56,6 +58,12 @@ std::string DropInHelp(const Exporter& exporter) {
     const std::string flag = setting.flag.empty() ? "" : "; or --" + std::string(setting.flag);
     text += "  " + std::string(setting.variable) + "  " + std::string(setting.text) + flag + '\n';
   }
+  return text;
+}
+
+std::string AdvisedKeysHelp(const Exporter& exporter) {
+  std::string text = exporter.advised_keys.empty() ? "" : "\nWhere variables name the servers, these stand for keys of the file:\n";
+  for (const std::string_view key : exporter.advised_keys) text += "  " + VariableOfKey(key) + "  " + std::string(key) + '\n';
   return text;
 }
 
@@ -141,6 +149,10 @@ absl::StatusOr<UsualConfiguration> ReadUsualSettings(const Exporter& exporter, c
   if (!read.ok()) return read;
   for (auto& more : {IgnoredVariables(exporter, config_file, has_usual_flags), arguments.flag_warnings})
     read->warnings.insert(read->warnings.end(), more.begin(), more.end());
+  if (!read->yaml.empty() || (config_file.empty() && HasOwnVariables(exporter))) return read;
+  for (const std::string_view key : exporter.advised_keys)
+    if (const std::string name = VariableOfKey(key); IsSet(name) && ReadFileToString(config_file).value_or("").find(name) == name.npos)
+      read->warnings.push_back(name + " is ignored unless variables name the servers: set " + std::string(key) + " in the file");
   return read;
 }
 
@@ -183,7 +195,7 @@ int Main(const Exporter& exporter, int argc, char** argv) {
     return Complain(exporter.name, std::string(parsed.message()), 2);
   auto on = [&](std::string_view name) { return !Value(flags, name).empty(); };
   if (on("help"))
-    return std::fputs((Usage(exporter.name, exporter.summary, defaults) + Variables(exporter) + DropInHelp(exporter)).c_str(), stdout), 0;
+    return std::fputs((Usage(exporter.name, exporter.summary, defaults) + Variables(exporter) + DropInHelp(exporter) + AdvisedKeysHelp(exporter)).c_str(), stdout), 0;
   if (on("version"))
     return std::printf("%s %s\n", exporter.name.c_str(), LongVersion().c_str()), 0;
   if (auto wrong = Use(flags); !wrong.empty()) return Complain(exporter.name, wrong, 2);

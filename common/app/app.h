@@ -31,6 +31,8 @@ struct Exporter {
   bool local = true;  // without a file or variables it watches the servers of its own host
   bool second_variable_suffices = false;  // It may be set instead of the first one.
   std::optional<UsualExporter> replaces = {};  // It is a drop-in when that exporter's variables name a server.
+  // The keys that the status page and the runbooks tell users to set. Each has a variable: see GivenKey().
+  std::vector<std::string_view> advised_keys = {};
 };
 
 // Runs an exporter until SIGTERM or SIGINT: flags, configuration, signals, HTTP, reload (SIGHUP,

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "common/text/json_writer.h"
+#include "common/text/key_variable.h"
 #include "common/text/strings.h"
 
 bool HasOwnVariables(const Exporter& exporter) {
@@ -46,6 +47,8 @@ std::string Given(const std::string& key, const std::string& variable, const std
 std::string GivenSecret(const std::string& key, const std::string& variable) {
   return IsSet(variable) ? Given(key, variable) : Given(key + "_file", variable + "_FILE");
 }
+
+std::string GivenKey(std::string_view key) { return Given(std::string(Split(key, '.').back()), VariableOfKey(key)); }
 
 std::string GivenList(const std::string& key, const std::string& variable, const std::string& scheme) {
   std::vector<std::string> items;
