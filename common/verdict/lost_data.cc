@@ -1,0 +1,50 @@
+#include "common/verdict/lost_data.h"
+
+#include <algorithm>
+#include <ctime>
+
+#include "common/text/key_variable.h"
+
+namespace {
+
+constexpr double kAcceptanceMarginSeconds = 60;
+
+}  // namespace
+
+void Acceptance::Observe(double now) {
+  if (until_ == read_until_) return;
+  read_until_ = until_;
+  read_at_ = now;
+  ++revision_;
+}
+
+bool Acceptance::Covers(double noticed, double now) const {
+  const double read_at = until_ == read_until_ ? read_at_ : now;
+  return until_ > 0 && !IsAhead(now) && noticed <= std::min(until_, read_at);
+}
+
+bool Acceptance::IsAhead(double now) const { return until_ > now + kAcceptanceMarginSeconds; }
+
+JsonValue Acceptance::Save() const {
+  if (read_until_ == 0) return nullptr;
+  return JsonObject{{"until", read_until_}, {"read", read_at_}};
+}
+
+void Acceptance::Restore(JsonView saved) {
+  read_until_ = saved["until"].Number().value_or(0);
+  read_at_ = saved["read"].Number().value_or(read_until_);
+}
+
+std::string AcceptanceTime(double noticed) {
+  constexpr double kLastUnixSeconds = 253402300799;  // The year has four digits.
+  const auto seconds = static_cast<std::time_t>(std::clamp(noticed + kAcceptanceMarginSeconds, 0.0, kLastUnixSeconds));
+  std::tm time{};
+  char text[32];
+  return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &time))};
+}
+
+std::string AcceptanceAdvice(std::string_view key, double noticed) {
+  const std::string time = AcceptanceTime(noticed);
+  return "if that is intended, set " + std::string(key) + ": " + time + ", or " + VariableOfKey(key) + "=" + time +
+         " without a file";
+}
