@@ -136,6 +136,12 @@ foreach(setup postgres-alone redis-alone checks)
   checks(distant_${setup} lab COMMAND ${tests}/false-alarms/run --build ${PROJECT_BINARY_DIR} --only distant-${setup} --seconds 20
     PROPERTIES COST 100 PROCESSORS ${lab_slots})
 endforeach()
+file(GLOB tables RELATIVE ${tests}/lost-data ${tests}/lost-data/*_cases.py)
+foreach(table ${tables})
+  string(REPLACE _cases.py "" store ${table})
+  checks(lost_data_${store} release COMMAND ${tests}/lost-data/run --build ${PROJECT_BINARY_DIR} --only ${store}-
+    PROPERTIES COST 500 PROCESSORS ${lab_slots})
+endforeach()
 checks(site-probe_blackbox servers tests/exporters/site-probe/blackbox_setups exporters/site-probe/probe/standard_series.cc
   COMMAND ${tests}/exporters/site-probe/blackbox_setups --build ${PROJECT_BINARY_DIR})
 checks(postgres-ha_trace servers exporters/postgres-ha/eyes exporters/postgres-ha/probe
