@@ -8,7 +8,9 @@ namespace {
 // What `docker run -e` gives.
 std::string FromVariables() {
   return MapOf({MapOf("defaults", {Given("user", "PGUSER"), GivenSecret("password", "PGPASSWORD")}),
+                GivenKey("forget_after"), GivenObjectives(),
                 "clusters: [" + MapOf({Given("name", "PATRONI_SCOPE", "postgres"),
+                                       GivenKey("accept_data_loss"), GivenKey("expected_members"), GivenKey("query_timeout"),
                                        GivenList("patroni", "PATRONI_URL", "http://"),
                                        MapOf("routes", {Given("rw", "ROUTE_RW"), Given("ro", "ROUTE_RO")}),
                                        IsSet("ETCD_URL") ? MapOf("etcd", {GivenList("endpoints", "ETCD_URL", "http://"), "watch: true"})
@@ -31,6 +33,8 @@ int main(int argc, char** argv) {
                              {"ROUTE_RO", "HOST:PORT from which they read"},
                              {"ETCD_URL", "the URLs of the etcd members, separated by commas; requires PATRONI_SCOPE"}},
                .from_variables = FromVariables,
-               .replaces = PostgresExporter()},
+               .replaces = PostgresExporter(),
+               .advised_keys = {"accept_data_loss", "expected_members", "forget_after", "objectives.lock_queue",
+                                "objectives.rto", "query_timeout"}},
               argc, argv);
 }

@@ -228,7 +228,8 @@ std::string ClusterYaml(const UsualServer& server, const std::string& password_f
   return MapOf({entry("name", server.cluster), ListOf("members", {member}), entry("user", login.user), password,
                 entry("database", login.database), entry("sslmode", login.sslmode),
                 entry("sslrootcert", login.sslrootcert), entry("sslcert", login.sslcert), entry("sslkey", login.sslkey),
-                "query_timeout: 2s", "table_statistics: " + QuotedList(server.databases), probe});
+                Given("query_timeout", "SENTINEL_QUERY_TIMEOUT", "2s"), GivenKey("accept_data_loss"),
+                GivenKey("expected_members"), "table_statistics: " + QuotedList(server.databases), probe});
 }
 
 absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
@@ -252,7 +253,8 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
       warnings.push_back(given->variable + ": the usual port serves only the first server; scrape " + server.member() +
                          " through /discovery on the exporter's own port");
   }
-  return UsualConfiguration{MapOf({ListOf("clusters", clusters)}), targets, warnings};
+  return UsualConfiguration{MapOf({ListOf("clusters", clusters), GivenKey("forget_after"), GivenObjectives()}), targets,
+                            warnings};
 }
 
 // The texts live as long as the program.
@@ -270,6 +272,10 @@ std::vector<UsualSetting> CollectorSettings() {
 }
 
 }  // namespace
+
+std::string GivenObjectives() {
+  return MapOf("objectives", {GivenKey("objectives.rto"), GivenKey("objectives.lock_queue")});
+}
 
 UsualExporter PostgresExporter() {
   using enum UsualSetting::Use;

@@ -36,7 +36,8 @@ class PostgresDropIn : public testing::Test {
     Variables taken;
     for (char** entry = environ; *entry != nullptr; ++entry) {
       const std::string name(Split(*entry, '=').front());
-      if (name.starts_with("PG") || name.starts_with("DATA_SOURCE_") || name == "SSL_CERT_FILE" || name == "HOME")
+      if (name.starts_with("PG") || name.starts_with("SENTINEL_") || name.starts_with("DATA_SOURCE_") ||
+          name == "SSL_CERT_FILE" || name == "HOME")
         taken[name] = std::getenv(name.c_str());
     }
     for (auto& [name, value] : taken) unsetenv(name.c_str());
@@ -70,6 +71,22 @@ class PostgresDropIn : public testing::Test {
   UsualConfiguration usual_;
   std::vector<DataSetOptions> sets_;
 };
+
+TEST_F(PostgresDropIn, TakesTheKeysThatItsAdviceNamesFromVariables) {
+  const SiteOptions site = Configure({{"DATA_SOURCE_NAME", "host=db"},
+                                      {"SENTINEL_ACCEPT_DATA_LOSS", "2026-03-01T12:00:00Z"},
+                                      {"SENTINEL_EXPECTED_MEMBERS", "1"},
+                                      {"SENTINEL_FORGET_AFTER", "5m"},
+                                      {"SENTINEL_OBJECTIVES_LOCK_QUEUE", "50"},
+                                      {"SENTINEL_OBJECTIVES_RTO", "10m"},
+                                      {"SENTINEL_QUERY_TIMEOUT", "4s"}});
+  EXPECT_EQ(sets_.at(0).loss_accepted_unix_seconds, 1772366400);
+  EXPECT_EQ(site.expected_members, 1);
+  EXPECT_EQ(Seconds(sets_.at(0).forget_standby_after), 300);
+  EXPECT_EQ(sets_.at(0).objectives.lock_queue_sessions, 50);
+  EXPECT_EQ(sets_.at(0).rto_objective_seconds, 600);
+  EXPECT_EQ(Seconds(site.query_timeout.limit), 4);
+}
 
 TEST_F(PostgresDropIn, MonitorsTheServerOfTheConnectionString) {
   const SiteOptions site = Configure({{"DATA_SOURCE_NAME", "postgresql://app:${a}\\\"@db:5433/shop?sslmode=disable"}});
