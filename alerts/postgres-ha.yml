@@ -1955,7 +1955,7 @@ groups:
             ) == 1
           )
 
-      # PostgresDataLost reports a leader that has come back without the exporter's role.
+      # PostgresDataLost reports a leader that has lost the exporter's database.
       - alert: PostgresNobodyLooking
         expr: >-
           max by (namespace, env, environment, team, scope) (
@@ -1972,8 +1972,10 @@ groups:
             and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
           )
           unless on (namespace, env, environment, team, scope) (
-            ha_cause_level_info{service="postgres",cause="role_gone",exported_service=""}
+            ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
             and present_over_time(ha_cause_level_info[89s])
+            unless on (namespace, env, environment, team, scope)
+              ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
           )
         for: 90s
         keep_firing_for: 2m
@@ -2705,17 +2707,32 @@ groups:
               )
             )
 
-      # PostgresTimelineWentBack reports a timeline regression. It lasts until the data is back, or the operator accepts the
-      # loss. Its amount is unknown, so the value is 0.
+      # PostgresTimelineWentBack reports a timeline regression. An older copy ends with its cause, unless the exporter is
+      # from before version 0.5, which has neither that cause nor ha_downtime_ratio. It lasts until the data is back, or the
+      # operator accepts the loss. Its amount is unknown, so the value is 0.
       - alert: PostgresDataLost
         expr: >-
-          (postgres:lost_bytes:max1h{kind!="timeline_regression"} and present_over_time(postgres:lost_bytes:max1h[89s])) > 0
+          (
+            (
+              (postgres:lost_bytes:max1h{kind!="timeline_regression"} and present_over_time(postgres:lost_bytes:max1h[89s]))
+              > 0
+            )
+            unless on (namespace, env, environment, team, pg_cluster, kind) label_replace(
+              label_replace(
+                last_over_time(ha_downtime_ratio{service="postgres",exported_service=""}[1h])
+                unless on (namespace, env, environment, team, scope)
+                  ha_cause_level_info{cause="older_data",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "kind", "older_data", "", ""
+            )
+          )
           or (
             0
             * group by (namespace, env, environment, team, pg_cluster, kind) (
               label_replace(
                 label_replace(
-                  ha_cause_level_info{service="postgres",cause_alert="PostgresDataLost",exported_service=""}
+                  ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost",exported_service=""}
                   and present_over_time(ha_cause_level_info[89s]),
                   "pg_cluster", "$1", "scope", "(.+)"
                 ),
@@ -2723,7 +2740,7 @@ groups:
               )
             )
           )
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -2740,16 +2757,46 @@ groups:
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
             .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{
             range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',cause!='writes_lost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
             {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
-            Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby may
-            have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.
+            A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone
+            or replace any of them before you have saved its data, as the runbook describes.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # It does not wait, because the next rotation of the backups may remove the last copy.
+      - alert: PostgresDataMayBeLost
+        expr: >-
+          group by (namespace, env, environment, team, scope) (
+            ha_cause_level_info{cause_alert="PostgresDataMayBeLost",exported_service=""}
+            and present_over_time(ha_cause_level_info[89s])
+          )
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: postgres
+          site: all
+          pg_cluster: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: data may be lost{{ range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataMayBeLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
+            status page has the sizes, and the setting that ends this alert.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataMayBeLost.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -3685,7 +3732,7 @@ groups:
                 unless on (namespace, env, environment, team, scope)
                   ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"}
                 unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified",exported_service=""}
+                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified|acceptance_ahead",exported_service=""}
               )
             )
             or (

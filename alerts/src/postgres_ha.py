@@ -1,7 +1,7 @@
 """The rules of alerts/postgres-ha.yml."""
 from between_sites import LINK_DOWN, SILENT_LEADERS, behind_link
-from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
+from common import (AT, causes, certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness,
+                    labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
@@ -992,10 +992,12 @@ RULES: list[Rule] = [
     alert(
         "PostgresNobodyLooking", P1, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="the state of a cluster has been unknown for 90 s",
-        why="PostgresDataLost reports a leader that has come back without the exporter's role.",
+        why="PostgresDataLost reports a leader that has lost the exporter's database.",
         expr=f"""
             max by (scope) (postgres:without_verdict) unless on (scope) ({SILENT_LEADERS} and on (target_site) {LINK_DOWN})
-            unless on (scope) fresh(ha_cause_level_info{{service="postgres",cause="role_gone"}})""",
+            unless on (scope) (
+              fresh(ha_cause_level_info{{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed"}})
+              unless on (scope) ha_cause_level_info{{cause_alert="PostgresNobodyLooking"}})""",
         summary="{{ $labels.scope }}: " + IF_STANDBYS_ARE_DOWN + """the standby is down{{ else }}unknown state
             of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
@@ -1059,7 +1061,8 @@ RULES: list[Rule] = [
         dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
 
     *needs_attention(FILE, "Postgres", "pg_cluster", covered_by="PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby",
-                     never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"),
+                     never_covered="logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified"
+                                   "|acceptance_ahead"),
 
     *exporter_faults("Postgres", MARKER),
     *certificate_expiring("postgres", MARKER),
@@ -1242,15 +1245,22 @@ RULES: list[Rule] = [
         why="It lasts until the data is back, or the operator accepts the loss. Its amount is unknown, so the value is 0.",
         expr="""
             0 * group by (pg_cluster, kind) (label_replace(label_replace(
-              fresh(ha_cause_level_info{service="postgres",cause_alert="PostgresDataLost"}),
+              fresh(ha_cause_level_info{cause_alert="PostgresDataLost",cause!="writes_lost"}),
               "pg_cluster", "$1", "scope", "(.+)"), "kind", "$1", "cause", "(.+)"))"""),
     alert(
-        "PostgresDataLost", P1,
+        "PostgresDataLost", P1, keep="1m",
         when="""
-            confirmed commits were lost within the last hour, or the leader is a new cluster, an older copy, or empty
-            after an upgrade""",
-        why="PostgresTimelineWentBack reports a timeline regression.",
-        expr='postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0 or postgres:missing_data',
+            confirmed commits were lost within the last hour, a database that must last is gone or nearly gone, or the leader
+            is empty or an older copy""",
+        why="""
+            PostgresTimelineWentBack reports a timeline regression. An older copy ends with its cause, unless the exporter is
+            from before version 0.5, which has neither that cause nor ha_downtime_ratio.""",
+        expr="""
+            postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0
+            unless on (pg_cluster, kind) label_replace(label_replace(
+              last_over_time(ha_downtime_ratio{service="postgres"}[1h]) unless on (scope) ha_cause_level_info{cause="older_data"},
+              "pg_cluster", "$1", "scope", "(.+)"), "kind", "older_data", "", "")
+            or postgres:missing_data""",
         summary="""
             {{ $labels.pg_cluster }}: {{ if gt $value 0.0 }}at least {{ $value | humanize1024 }}B of WAL was lost"""
         + in_words("kind", {
@@ -1258,11 +1268,20 @@ RULES: list[Rule] = [
                 "split_brain": " (split brain)", "older_data": " (older data came back)"}) + """{{
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
             query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is
-            missing""" + cluster_causes("PostgresDataLost") + "{{ end }}",
+            missing""" + cluster_causes("PostgresDataLost", "cause!='writes_lost'") + "{{ end }}",
         description="""
-            Commits that were confirmed to clients are missing from the leader's history. A former leader or a standby
-            may have the only copy. Do not start, rewind or clone it before you have saved its data, as the runbook describes.""",
+            A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone or
+            replace any of them before you have saved its data, as the runbook describes.""",
         dashboard=FAILOVER, of="pg_cluster"),
+    alert(
+        "PostgresDataMayBeLost", P2, keep="1m", labels={"pg_cluster": "{{ $labels.scope }}"},
+        why="It does not wait, because the next rotation of the backups may remove the last copy.",
+        expr=declared("PostgresDataMayBeLost"),
+        summary="{{ $labels.scope }}: data may be lost" + cluster_causes("PostgresDataMayBeLost", label="scope"),
+        description="""
+            The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
+            status page has the sizes, and the setting that ends this alert.""",
+        dashboard=FAILOVER, of="scope"),
 
     alert(
         "PostgresTimelineWentBack", P1,

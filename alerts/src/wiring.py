@@ -68,6 +68,12 @@ def route(settings: Settings, alerts: Sequence[dict[str, str]]) -> str:
         - matchers: ['alertname=~".+NoExporter"']
           {group_by("priority")}
           repeat_interval: 1d
+        # The exporter may already have waited for a restore.
+        - matchers: ['alertname="PostgresDataLost"', 'kind=~"new_cluster|empty_upgrade|size_collapsed"']
+          group_wait: 10s
     - matchers: ['{failed_machine}!=""']
       {by_machine}
+    # A second ticket on lost data must not wait five minutes behind the first.
+    - matchers: ['alertname=~".+DataMayBeLost"']
+      group_interval: 1m
 """

@@ -193,6 +193,11 @@ bool PoolerLacksServer(const std::string& message) {
   return Says(message, {"server login", "connect failed", "cannot connect to server"});
 }
 
+bool LacksDatabase(const std::string& message) {
+  // PgBouncer repeats the server's words under an SQLSTATE of its own.
+  return SqlState(message) == "3D000" || (Says(message, {"database \""}) && Says(message, {"\" does not exist"}));
+}
+
 bool DistrustsCertificate(const std::string& message) { return Says(message, {"certificate verify failed"}); }
 
 bool IsCertificateOfOtherHost(const std::string& message) {

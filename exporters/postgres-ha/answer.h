@@ -57,6 +57,9 @@ bool IsStartingUp(const std::string& message);
 // Whether a pooler on the way (PgBouncer) declines what we set for a session as it begins.
 bool DeclinesOptions(const std::string& message);
 
+// Whether the server refuses a login because its database does not exist.
+bool LacksDatabase(const std::string& message);
+
 // Whether PgBouncer reports that it cannot connect to its server, or log in there.
 bool PoolerLacksServer(const std::string& message);
 

@@ -215,38 +215,49 @@ constexpr char kDataLost[] = "PostgresDataLost";
 constexpr char kKeepPreviousData[] =
     "Check which volume is mounted as its data directory, and call the data's owner. Leave the previous volume, the "
     "standbys and the backups as they are: one of them may be the last copy.";
-const Cause kNewCluster{"new_cluster", "has a new system identifier, so it is not the database that it was",
+const Cause kNewCluster{"new_cluster", "has a new system identifier, and the data has not been seen to arrive",
                         kKeepPreviousData, kDataLost, FaultLevel::kDanger};
 const Cause kOlderCopy{"older_data", "came back with older data than it had", kKeepPreviousData, kDataLost,
                        FaultLevel::kDanger};
-const Cause kUpgradeRunning{"upgrade_running", "has a new major version, and its data has yet to arrive", "", kDataLost,
-                            FaultLevel::kNote};
+const Cause kArriving{"upgrade_running", "has a new system identifier, and its data has yet to arrive", "", kDataLost,
+                      FaultLevel::kNote};
 const Cause kUpgradeEmpty{"empty_upgrade", "has a new major version, but the data has not arrived", kKeepPreviousData,
                           kDataLost, FaultLevel::kDanger};
+constexpr char kMayBeLost[] = "PostgresDataMayBeLost";
 constexpr char kCheckData[] =
-    "Ask the data's owner whether anything is missing, and keep the backups until then. If nothing is, set the key "
-    "accept_data_loss.";
-const Cause kUpgradeUnproven{"upgrade_unverified",
-                             "has a new major version, and its size does not show that all data has arrived "
-                             "(accept_data_loss settles this)",
-                             kCheckData,
-                             kDataLost,
-                             FaultLevel::kDefect,
-                             kTicket};
-const Cause kCollapsed{"size_collapsed",    "has lost nearly all of its size (accept_data_loss settles this)",
-                       kCheckData,          kDataLost,
-                       FaultLevel::kDefect, kTicket};
+    "Ask the data's owner whether anything is missing. Until then, leave the previous volume, the standbys and the "
+    "backups as they are: one of them may be the last copy.";
+const Cause kRestoreUnproven{"upgrade_unverified",
+                             "has a new system identifier, and its size does not show that all data has arrived",
+                             kCheckData, kMayBeLost, FaultLevel::kDefect};
+const Cause kRestored{"restored", "has a new system identifier, and data that may come from an old dump", kCheckData,
+                      kMayBeLost, FaultLevel::kDefect};
+// They share a label, so that the alert continues while the operator creates the database and its tables again.
+constexpr char kKeepBackups[] =
+    "Unless that is intended, stop the backup job with its clean-up, and follow the runbook to get the data back.";
+const Cause kDatabaseGone{"size_collapsed", "no longer exists", kKeepBackups, kDataLost, FaultLevel::kDanger};
+const Cause kTablesGone{"size_collapsed", "has lost all its tables", kKeepBackups, kDataLost, FaultLevel::kDanger};
+const Cause kCollapsed{"size_collapsed", "has lost nearly all of its data", kKeepBackups, kDataLost,
+                       FaultLevel::kDanger};
+const Cause kMoreDatabasesLost{"size_collapsed", "more than three databases are gone or nearly empty", kKeepBackups,
+                               kDataLost, FaultLevel::kDanger};
+const Cause kWritesLost{"writes_lost", "WAL was lost in a change of leader within the last hour", "", kDataLost,
+                        FaultLevel::kDanger};
+const Cause kAcceptanceAhead{
+    "acceptance_ahead",
+    "accept_data_loss lies in the future, so it accepts nothing",
+    "Remove accept_data_loss or SENTINEL_ACCEPT_DATA_LOSS. After a loss, this page gives the time to set.",
+    kDataLost,
+    FaultLevel::kDefect,
+    kTicket};
 const Cause kChecksumFailures{"checksum_failures",
                               "has read damaged pages, whose checksums are wrong",
                               "Read in its log which files are damaged, check its disk, and keep the older backups.",
                               kDataLost,
                               FaultLevel::kDefect,
                               kTicket};
-const Cause kRoleGone{
-    "role_gone", "came back without the exporter's login: the role is gone with the data, or its password has changed",
-    kKeepPreviousData, kDataLost, FaultLevel::kDanger};
-const Cause kRoleMayBeGone{
-    "denied", "rejects the exporter's login, which has worked before, so that role may be gone with the data",
+const Cause kLoginLost{
+    "denied", "rejects a login that has worked: its password or rights have changed, or it is gone with the data",
     "Unless its password or pg_hba.conf has changed, check at once whether the server still has the application's "
     "data.",
     "PostgresNobodyLooking", FaultLevel::kDanger};
@@ -329,7 +340,8 @@ const Cause kOnlyReservedLeft{"new_sessions", "has reached max_connections",
                               FaultLevel::kOutage};
 const Cause kTlsDistrusted{
     "new_sessions", "its TLS certificate is no longer trusted or TLS is off, and no other client is seen to log in",
-    "Restore its certificate and chain. If the clients trust its new CA, add that to the exporter's sslrootcert.",
+    "Restore its certificate and chain. If the clients trust its new CA, add that to the exporter's sslrootcert "
+    "(PGSSLROOTCERT).",
     "PostgresClientsBlocked", FaultLevel::kOutage};
 const Cause kApplicationCannotConnect{"application", "the application gets no connection",
                                       "Check the connection limits of its role, database and pool.",
@@ -545,7 +557,7 @@ const Cause kClockWrong{"clock_offset", "its clock differs from the exporter's b
 const Cause kNoCandidate{"no_candidate", "no standby is ready to be promoted", "", kCandidate, FaultLevel::kDanger};
 const Cause kStandbyGone{"standby_gone", "no longer streams to a standby",
                          "Check that standby, and read its log. If it was removed on purpose, silence the alert for "
-                         "a day, or set expected_members: 1 if you have a configuration file.",
+                         "a day, or set expected_members (SENTINEL_EXPECTED_MEMBERS) to 1.",
                          kCandidate, FaultLevel::kDanger};
 const Cause kWithoutUpstream{"few_members",
                              kNotConnected.is,
@@ -601,13 +613,14 @@ const Cause kClientsSometimesFail{"clients_sometimes_fail", "clients wait or fai
 const Cause kBeingCloned{"creating_replica", "Patroni is copying the leader's data to it (creating replica)",
                          "Wait for the copy. If it fails again and again, read Patroni's log there.",
                          "PostgresStandbyMissing", FaultLevel::kDefect};
-const Cause kDatabaseDenied{"denied",
-                            "does not admit the exporter to its database",
-                            "Set the key database, or the database in the connection string, to one that the "
-                            "exporter's role may connect to.",
-                            "PostgresNobodyLooking",
-                            FaultLevel::kDefect,
-                            "PostgresStandbyMissing"};
+const Cause kDatabaseDenied{
+    "denied",
+    "does not admit the exporter to its database",
+    "Set the key database, or the database in DATA_SOURCE_NAME or DATA_SOURCE_URI, to one that the "
+    "exporter's role may connect to.",
+    "PostgresNobodyLooking",
+    FaultLevel::kDefect,
+    "PostgresStandbyMissing"};
 
 namespace {
 
@@ -617,8 +630,12 @@ const Cause kPollRefused{"refused",
                          "",
                          FaultLevel::kDefect,
                          "PostgresStandbyMissing"};
-const Cause kPollSilent{
-    "silent", "does not respond in time (see query_timeout)", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
+const Cause kPollSilent{"silent",
+                        "does not respond in time (see query_timeout or SENTINEL_QUERY_TIMEOUT)",
+                        "",
+                        "",
+                        FaultLevel::kDefect,
+                        "PostgresStandbyMissing"};
 const Cause kPollUnreachable{
     "unreachable", "cannot be reached from the exporter", "", "", FaultLevel::kDefect, "PostgresStandbyMissing"};
 const Cause kPollStarting{"starting",
@@ -646,12 +663,13 @@ const Cause kPollDenied{"denied",
                         "PostgresNobodyLooking",
                         FaultLevel::kDefect,
                         "PostgresStandbyMissing"};
-const Cause kPollDistrusted{"denied",
-                            "the exporter no longer trusts its TLS certificate, or it offers no TLS",
-                            "Check its certificate. If it has a new CA on purpose, add that to sslrootcert.",
-                            "PostgresNobodyLooking",
-                            FaultLevel::kDefect,
-                            "PostgresStandbyMissing"};
+const Cause kPollDistrusted{
+    "denied",
+    "the exporter no longer trusts its TLS certificate, or it offers no TLS",
+    "Check its certificate. If it has a new CA on purpose, add that to sslrootcert (PGSSLROOTCERT).",
+    "PostgresNobodyLooking",
+    FaultLevel::kDefect,
+    "PostgresStandbyMissing"};
 const Cause kPollExpired{"new_sessions",      kCertificateExpired.is,  kCertificateExpired.do_now, "",
                          FaultLevel::kDefect, "PostgresStandbyMissing"};
 const Cause kPollLimited{"limited",

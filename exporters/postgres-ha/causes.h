@@ -46,11 +46,11 @@ extern const Cause kCanReplaceLeader, kNoStandbyLeft, kOnlyServer, kRunsAsStandb
 // Members with another system identifier.
 extern const Cause kForeign, kAmbiguousIdentity;
 
-// The leader lacks data that the cluster had: see MissingData. Or pages of it are damaged.
-extern const Cause kNewCluster, kOlderCopy, kUpgradeRunning, kUpgradeEmpty, kUpgradeUnproven, kCollapsed,
-    kChecksumFailures;
-// The leader rejects a login that has worked: see LostLogin.
-extern const Cause kRoleGone, kRoleMayBeGone;
+// The leader lacks data that the cluster had: see DataStatus. Or pages of it are damaged.
+extern const Cause kNewCluster, kOlderCopy, kArriving, kUpgradeEmpty, kRestoreUnproven, kRestored, kDatabaseGone,
+    kTablesGone, kCollapsed, kMoreDatabasesLost, kWritesLost, kAcceptanceAhead, kChecksumFailures;
+// The leader rejects a login that has worked.
+extern const Cause kLoginLost;
 // Nothing else explains why the state is unknown.
 extern const Cause kNoResult;
 

@@ -1,7 +1,6 @@
 #include "exporters/postgres-ha/config.h"
 
 #include <algorithm>
-#include <ctime>
 
 #include <set>
 
@@ -205,6 +204,7 @@ void ReadCluster(Fields& fields, const ConnectionOptions& defaults, Pacing pacin
     set.application = ReadApplication(fields.Map("application"), site.connection);
   }
   pacing.timeout = ReadQueryTimeout(fields, set.sites.empty() ? pacing.timeout : pacing.timeout.AtLeast(kRemoteDeadline));
+  if (site.probe.direct) pacing.timeout.key = "query_timeout or SENTINEL_QUERY_TIMEOUT";
   SetIntervals(pacing, site);
   set.sites.push_back(std::move(site));
 }
@@ -237,14 +237,6 @@ std::string HaproxyOptions::socket() const {
 }
 
 std::string HaproxyOptions::name() const { return socket().empty() ? HostPortOf(url) : socket(); }
-
-std::string AcceptanceText(double unix_seconds) {
-  constexpr double kLastUnixSeconds = 253402300799;  // The year has four digits.
-  const auto seconds = static_cast<std::time_t>(std::clamp(unix_seconds, 0.0, kLastUnixSeconds));
-  std::tm time{};
-  char text[32];
-  return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &time))};
-}
 
 HostPort EndpointOf(const std::string& url) { return ParseHostPort(HostPortOf(url)).value_or(HostPort()); }
 

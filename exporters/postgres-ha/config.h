@@ -141,9 +141,6 @@ struct DataSetOptions {
   const SiteOptions* Site(const std::string& site) const;  // Null if there is none of this name.
 };
 
-// A time as the key accept_data_loss takes it: "2026-03-01T12:00:00Z".
-std::string AcceptanceText(double unix_seconds);
-
 // The host and port of a URL, and the URL with an address in place of its host.
 HostPort EndpointOf(const std::string& url);
 std::string UrlAt(const std::string& url, const std::string& address);

@@ -12,6 +12,7 @@
 #include "common/verdict/tri.h"
 #include "exporters/postgres-ha/answer.h"
 #include "exporters/postgres-ha/client_evidence.h"
+#include "exporters/postgres-ha/data_size.h"
 #include "exporters/postgres-ha/patroni_look.h"
 
 // What the eyes of a data set post on its board.
@@ -31,14 +32,6 @@ struct CommitWaiters {
   double sender_timeout_seconds = 60;  // wal_sender_timeout; 0 means never.
   bool wait_for_replay = false;        // synchronous_commit is remote_apply.
   double retry_interval_seconds = 5;   // wal_retrieve_retry_interval
-};
-
-// How much data a server holds.
-struct DataSize {
-  double bytes = 0;  // Beyond the catalogs, in the databases that the exporter's role may measure.
-  int databases = 0;
-  bool is_complete = true;  // Otherwise the measurement failed or took too long, and both are lower bounds.
-  bool operator==(const DataSize&) const = default;
 };
 
 // One look at a member by SQL.
@@ -89,6 +82,7 @@ struct SqlLook {
   bool yields_to_pool = false;  // The session is renewed after this poll, so a new one may get its place in the pool.
   Instant last_login = Instant::max();  // After a smart shutdown: when the server last admitted a new session.
   bool is_distant = false;              // See Patience.
+  bool lacks_database = false;          // The login failed because its database does not exist.
   // Whether it has the role of the one that is written to.
   bool Writable() const { return answer == Answer::kAnswered && !in_recovery && !read_only; }
 };

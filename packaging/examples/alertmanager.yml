@@ -48,6 +48,12 @@ route:
       receiver: page
       group_interval: 1m
       repeat_interval: 4h
+      routes:                                          # the exporter may already have waited for a restore
+        - matchers: ['alertname="PostgresDataLost"', 'kind=~"new_cluster|empty_upgrade|size_collapsed"']
+          group_wait: 10s
+    # A second ticket on lost data must not wait five minutes behind the first.
+    - matchers: ['alertname=~".+DataMayBeLost"']
+      group_interval: 1m
 
 # The same rules as alertmanager/inhibit-rules.yml. `sentinel-rules alertmanager` writes them for other settings.
 inhibit_rules:
@@ -135,7 +141,7 @@ inhibit_rules:
     target_matchers: ['alertname="PostgresLagUnknown"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # The failed leader is now a missing standby, and may hold the lost writes.
-  - source_matchers: ['alertname="PostgresDataLost"']
+  - source_matchers: ['alertname="PostgresDataLost"', 'kind!="size_collapsed"']
     target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # A diverged member no longer counts as a standby.

@@ -22,6 +22,55 @@ tests:
       - {eval_time: 90m, alertname: PostgresDataLost, exp_alerts: *missing}
       - {eval_time: 100m, alertname: PostgresDataLost}
 
+  - name: "PostgresDataLost: an older copy ends with its cause (a), unless the exporter is old (b); lost writes page once (c)"
+    interval: 1m
+    input_series:
+      - {series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="a",kind="older_data"}', values: 900x20}
+      - {series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="a",kind="older_data"}', values: 0x20}
+      - {series: 'ha_cause_level_info{service="postgres",scope="a",cause="older_data",cause_alert="PostgresDataLost"}', values: 1x5 stale}
+      - {series: 'ha_downtime_ratio{service="postgres",scope="a"}', values: 0x8 stale}
+      - {series: 'postgres_ha_last_incident_lost_low_bytes{pg_cluster="b",kind="older_data"}', values: 900x20}
+      - {series: 'postgres_ha_last_incident_timestamp_seconds{pg_cluster="b",kind="older_data"}', values: 0x20}
+      - {series: 'ha_last_failover_lost_low_bytes{service="postgres",scope="c"}', values: 900x20}
+      - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="c"}', values: 0x20}
+      - {series: 'ha_cause_level_info{service="postgres",scope="c",cause="writes_lost",cause_alert="PostgresDataLost"}', values: 1x20}
+      - {series: 'ha_downtime_ratio{service="postgres",scope="c"}', values: 0x20}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: &pages 'count by (pg_cluster) (ALERTS{alertname="PostgresDataLost"})'
+        exp_samples: [{labels: '{pg_cluster="a"}', value: 1}, {labels: '{pg_cluster="b"}', value: 1}, {labels: '{pg_cluster="c"}', value: 1}]
+      - {eval_time: 8m, expr: *pages, exp_samples: &events [{labels: '{pg_cluster="b"}', value: 1}, {labels: '{pg_cluster="c"}', value: 1}]}
+      - {eval_time: 15m, expr: *pages, exp_samples: *events}
+
+  - name: "PostgresDataMayBeLost: begins and ends with its cause, once for two exporters"
+    interval: 1m
+    input_series:
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="database d",is="is gone",cause_alert="PostgresDataMayBeLost",instance="x"}'
+        values: _x2 1x5 stale
+      - series: 'ha_cause_level_info{service="postgres",scope="a",who="database d",is="is gone",cause_alert="PostgresDataMayBeLost",instance="y"}'
+        values: _x2 1x3
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PostgresDataMayBeLost}
+      - eval_time: 2m
+        alertname: PostgresDataMayBeLost
+        exp_alerts:
+          - exp_labels: {pg_cluster: a, scope: a, site: all, severity: warning, priority: P2, component: postgres}
+            exp_annotations: {summary: "a: data may be lost; database d: is gone"}
+      - {eval_time: 10m, alertname: PostgresDataMayBeLost}
+
+  - name: "PostgresNobodyLooking: leaves the exporter's lost database (a) to PostgresDataLost, but no other rejection (b)"
+    interval: 1m
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="a"}', values: 1x10}
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="b"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="a",cause="size_collapsed",cause_alert="PostgresDataLost"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause="size_collapsed",cause_alert="PostgresDataLost"}', values: 1x10}
+      - {series: 'ha_cause_level_info{service="postgres",scope="b",cause="denied",cause_alert="PostgresNobodyLooking"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
+
   - name: "PostgresNobodyLooking: leaves a role that is gone (a) to PostgresDataLost, but not one that only may be (b)"
     interval: 1m
     input_series:

@@ -84,7 +84,7 @@ class Properties(unittest.TestCase):
                 self.assertEqual(not found, priority in priorities, (status, priority, found))
 
     def test_events_and_ending_alerts_agree_with_a_good_status(self):
-        alerts = [Alert("PostgresDataLost", "P1", True), Alert("Down", "P0", True, is_ending=True)]
+        alerts = [Alert("PostgresTimelineWentBack", "P1", True), Alert("Down", "P0", True, is_ending=True)]
         self.assertEqual(violations("any", Seen(alerts)), [])
 
     def test_a_restart_must_not_change_the_judgement(self):

@@ -91,7 +91,7 @@ def pg_advice_foreign_standby(scene: Scene) -> None:
     assert -1 in saved_writes(standby.host), "the other cluster's data was not saved"
 
 
-@setup(pages="PostgresDataLost", cause="foreign new_cluster", may_page=BRIEF_PAGES, seconds=SECONDS)
+@setup(pages="PostgresDataLost", cause="foreign new_cluster", may_page=BRIEF_PAGES, seconds=90)
 def pg_advice_empty_primary(scene: Scene) -> None:
     """The primary comes back empty, and its standby has the last copy."""
     leader, standby = pair(scene)

@@ -10,10 +10,10 @@ from rig.waiting import repeat, until
 from scene import Scene, setup
 
 LOST, TICKET = "PostgresDataLost", "PostgresNeedsAttention"
+ANY_TICKET = TICKET + " PostgresDataMayBeLost"
 SCRAM = ("local all all trust", "host all all all scram-sha-256", "host replication all all scram-sha-256")
 ORDERS = "create table orders as select generate_series(1, 200000) as number"  # It takes 7 MB.
-# An empty server of a new major version is given three minutes, and the role that is gone 75 s.
-UPGRADE_SECONDS, ROLE_SECONDS = 220, 130
+EMPTY_SECONDS = 90  # An empty server is given 45 s for a restore to begin.
 
 
 def shop(scene: Scene) -> Postgres:
@@ -62,7 +62,7 @@ def causes(scene: Scene) -> set[str]:
     return {labels["cause"] for labels, _ in scene.exporter.scrape().all("ha_cause_info")}
 
 
-@setup(pages=LOST, cause="new_cluster", says="new system identifier", up=1, seconds=30)
+@setup(pages=LOST, cause="new_cluster", says="new system identifier", up=1, seconds=EMPTY_SECONDS)
 def pg_data_empty_volume(scene: Scene) -> None:
     """The container is recreated with a wrong volume, and its init script creates the roles again."""
     server = shop(scene)
@@ -70,7 +70,7 @@ def pg_data_empty_volume(scene: Scene) -> None:
     start_empty(server)
 
 
-@setup(pages=LOST, cause="new_cluster foreign", up=1, seconds=30)
+@setup(pages=LOST, cause="new_cluster foreign", up=1, seconds=EMPTY_SECONDS)
 def pg_data_empty_beside_standby(scene: Scene) -> None:
     """The primary comes back empty while the exporter is stopped, and its standby has the last copy."""
     leader = shop(scene)
@@ -79,7 +79,7 @@ def pg_data_empty_beside_standby(scene: Scene) -> None:
         start_empty(leader)
 
 
-@setup(pages=LOST, cause="role_gone", up=None, served=False, seconds=ROLE_SECONDS)
+@setup(pages="PostgresNobodyLooking", cause="denied", says="gone with the data", up=None, served=False, seconds=60)
 def pg_data_role_gone(scene: Scene) -> None:
     """The server comes back empty, without the roles that were made by hand."""
     server = shop(scene)
@@ -108,7 +108,7 @@ def pg_data_older_copy(scene: Scene) -> None:
         server.start()
 
 
-@setup(pages=LOST, cause="empty_upgrade", up=1, seconds=UPGRADE_SECONDS)
+@setup(pages=LOST, cause="empty_upgrade", up=1, seconds=EMPTY_SECONDS)
 def pg_data_empty_upgrade(scene: Scene) -> None:
     """The image of a new major version starts with an empty directory. The exporter's role has no privileges."""
     server = shop(scene)
@@ -116,7 +116,7 @@ def pg_data_empty_upgrade(scene: Scene) -> None:
     start_empty_with_new_version(scene, server)
 
 
-@setup(up=1, quiet=TICKET, seconds=30)
+@setup(up=1, quiet=ANY_TICKET, seconds=30)
 def pg_data_dump_and_restore(scene: Scene) -> None:
     """A new major version starts empty, and the dump is restored a little later."""
     server = shop(scene)
@@ -128,7 +128,7 @@ def pg_data_dump_and_restore(scene: Scene) -> None:
     until("the exporter sees the data", lambda: not scene.data_has_vanished())
 
 
-@setup(warns=TICKET, cause="size_collapsed", up=1, seconds=130)
+@setup(pages=LOST, cause="size_collapsed", up=1, seconds=60)
 def pg_data_dropped(scene: Scene) -> None:
     """A script drops the application's only large table."""
     server = shop(scene)
@@ -136,7 +136,7 @@ def pg_data_dropped(scene: Scene) -> None:
     server.sql("drop table orders")
 
 
-@setup(up=1, quiet=TICKET, seconds=70)
+@setup(up=1, quiet=ANY_TICKET, seconds=70)
 def pg_data_clean_up(scene: Scene) -> None:
     """Four fifths of the rows are deleted, the table is rewritten, and the server is restarted."""
     server = shop(scene)

@@ -145,9 +145,13 @@ class Trial:
 
     def expect_quiet(self, seconds: float = 120) -> None:
         """Nothing may notify meanwhile, and at the end the status must be good, without a firing alert."""
+        self.tolerate(seconds)
+        assert self.is_good() and not self.alerts(), f"it is not quiet: {self.alerts() or ''} {self.status()}"
+
+    def tolerate(self, seconds: float) -> None:
+        """Nothing may notify meanwhile, whatever the status is."""
         for _ in self._watching(seconds):
             self.check_notifications()
-        assert self.is_good() and not self.alerts(), f"it is not quiet: {self.alerts() or ''} {self.status()}"
 
     def check_notifications(self) -> None:
         for each in self.notifications():

@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr Duration kBackOffFull = 2s;      // each attempt costs a full server a process
+constexpr Duration kBackOffWithoutDatabase = 10s;  // A restore creates it soon, and the password was right.
 constexpr Duration kLongestPooledSession = 10s;
 constexpr int kHighestPid = 1 << 22;       // on Linux
 
@@ -253,6 +254,7 @@ absl::Status Connection::Refused(const std::string& message, const Deadline& dea
   refusal_ = ToStatus(answer_, OneLine(message));
   Duration pause = PauseAfter(answer_);
   if (IsCertificateOfOtherHost(message)) pause = kBackOffFull;  // a port may soon lead to another server
+  if (LacksDatabase(message)) pause = kBackOffWithoutDatabase;
   if (DistrustsCertificate(message)) {
     // An expired certificate stops every client that verifies it. Any other fault may lie in the exporter's CA file.
     const absl::Status why = CheckServerCertificate(options_, deadline);

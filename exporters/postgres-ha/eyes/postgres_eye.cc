@@ -92,7 +92,8 @@ PostgresEye::PostgresEye(std::shared_ptr<DataSetBoard> board, MemberId member,
       address_(options.server_name.empty() ? "" : options.host),
       shutdown_test_(WithTimeout(options, timeout)),
       session_(WithTimeout(std::move(options), timeout)),
-      survey_(std::min<Duration>(timeout.limit / 3, 1s)) {}
+      survey_(std::min<Duration>(timeout.limit / 3, 1s)),
+      own_survey_(std::min<Duration>(timeout.limit / 3, 1s), DataSize::Extent::kOwnDatabase) {}
 
 Next PostgresEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due, usual_timeout_);
@@ -240,11 +241,14 @@ void PostgresEye::ReadWhatIsDue(const SqlLook& look, Instant poll_begin, const D
   const Duration timeout = session_.connection().patience().ForQuery(deadline).Left();
   if (now - poll_begin > timeout / 2) return;  // This poll was slow, so the next one tries again.
   if (now >= details_due_) return ReadDetails(standby_, deadline).IgnoreError();
-  if (standby_ || !survey_.IsDue(ServerOf(look), now, look.position)) return;
-  const auto answers = PollBetween({survey_.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
-    if (ServerOf(measured) == ServerOf(look)) measured.size = survey_.Record(sizes.back(), Clock::now());
+  if (standby_) return;
+  const bool measures_all = survey_.IsDue(ServerOf(look), now, look.position);
+  if (!measures_all && !(survey_.is_rare() && own_survey_.IsDue(ServerOf(look), now, look.position))) return;
+  SizeSurvey& survey = measures_all ? survey_ : own_survey_;
+  const auto answers = PollBetween({survey.NextStep()}, deadline, [&](const Responses& sizes, SqlLook& measured) {
+    if (ServerOf(measured) == ServerOf(look)) measured.size = survey.Record(sizes.back(), Clock::now());
   });
-  if (!answers.ok()) survey_.Record(answers.status(), Clock::now());
+  if (!answers.ok()) survey.Record(answers.status(), Clock::now());
 }
 
 absl::Status PostgresEye::Collect(const Deadline& deadline, Samples& out) {

@@ -40,7 +40,7 @@ class PostgresEye : public Collector {
   Instant shutdown_tested_ = Clock::now(), last_login_ = Instant::min();
   bool has_other_roles_ = false;
   Session session_;
-  SizeSurvey survey_;
+  SizeSurvey survey_, own_survey_;
   bool standby_ = true;  // as the last look saw it
   int listening_ = 0;    // the session that listens for heartbeats
   bool replicates_ = true;  // It may have a standby, or wait for one.

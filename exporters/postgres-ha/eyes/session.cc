@@ -269,6 +269,7 @@ absl::StatusOr<Session::Responses> Session::Conclude(absl::StatusOr<Responses> a
   if (look.answer != Answer::kAnswered) look.name_asked = lookup.asked;
   else if (std::exchange(seen_, connection_.sessions()) != connection_.sessions()) look.others_wait = lookup.others_wait;
   look.error = ServerWords(std::string(answers.status().message()));
+  look.lacks_database = LacksDatabase(std::string(answers.status().message()));
   look.pooled = connection_.pooled();
   look.pooler_lacks_server = look.pooled && PoolerLacksServer(std::string(answers.status().message()));
   if (connection_.open()) left_for_.reset();

@@ -8,16 +8,42 @@
 namespace {
 
 constexpr int kDatabasesPerStep = 10;
-constexpr Duration kPausePerStep = std::chrono::seconds(30);
-constexpr Duration kFurtherPauseWithoutWrites = std::chrono::seconds(90);
-constexpr int kMostDoublings = 8;
+constexpr Duration kShortestPause = std::chrono::seconds(15), kPausePerDatabase = std::chrono::seconds(3);
+constexpr Duration kFurtherPauseWithoutWrites = std::chrono::seconds(105);
+// Only further surveys show that a restore has stopped, and the count of rows follows a write with a delay.
+constexpr Duration kIdleAfter = std::chrono::minutes(4);
+constexpr int kMostDoublings = 9;
 // An empty database exceeds template0 by its cache of the catalogs, and by the statistics on them.
 constexpr double kSurplusOfEmptyBytes = 256 << 10;
+constexpr long long kFirstUserOid = 16384;
+
+// An index takes a page even if its table is empty. A crash resets the count of live rows, while reltuples may be old.
+// It also empties the unlogged tables, so those do not count. Nothing here locks a table.
+constexpr char kSizesQuery[] =
+    "select oid, datname, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
+    " then pg_database_size(oid) - 8192 * coalesce(indexes, 0) end, tables, tuples"
+    " from (select oid, datname from pg_catalog.pg_database where oid > '%d' and (%s) order by oid limit %d) as step"
+    " left join lateral (select count(*) filter (where relkind = 'i') as indexes,"
+    "   count(*) filter (where relkind = 'r') as tables,"
+    "   coalesce(sum(greatest(reltuples, pg_stat_get_live_tuples(oid))) filter (where relkind = 'r'), 0) as tuples"
+    "   from pg_catalog.pg_class where datname = current_database() and oid >= 16384 and relpersistence = 'p')"
+    " as own on datname = current_database() order by oid";
+
+// The databases that initdb creates are never half copied or half dropped, and the smallest has only the catalogs.
+double EmptyBytesOf(const std::map<std::string, DatabaseSize>& databases) {
+  std::vector<std::pair<bool, double>> sizes;
+  for (auto& [name, database] : databases)
+    if (database.bytes) sizes.emplace_back(database.oid >= kFirstUserOid, *database.bytes);
+  return sizes.empty() ? 0 : std::ranges::min(sizes).second + kSurplusOfEmptyBytes;
+}
 
 }  // namespace
 
-SizeSurvey::SizeSurvey(Duration time_limit)
-    : set_limit_(absl::StrFormat("select set_config('statement_timeout', '%.0f', true)", 1000 * Seconds(time_limit))) {}
+SizeSurvey::SizeSurvey(Duration time_limit, DataSize::Extent extent)
+    : set_limit_(absl::StrFormat("select set_config('statement_timeout', '%.0f', true)", 1000 * Seconds(time_limit))),
+      extent_(extent) {}
+
+bool SizeSurvey::is_rare() const { return pause_ > 3 * kShortestPause / 2; }
 
 bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<long long> position) {
   if (std::exchange(server_, server) != server) {
@@ -27,44 +53,40 @@ bool SizeSurvey::IsDue(const std::string& server, Instant now, std::optional<lon
   }
   const bool is_under_way = last_oid_ != 0;
   if (is_under_way) return true;
-  const bool is_unchanged = failures_ == 0 && position && position == position_;
-  if (now < (is_unchanged ? due_ + kFurtherPauseWithoutWrites : due_)) return false;
-  position_ = position;
-  return true;
+  if (!position || std::exchange(position_, position) != position) written_ = now;
+  const bool is_idle = failures_ == 0 && now - written_ > kIdleAfter;
+  return now >= (is_idle ? due_ + kFurtherPauseWithoutWrites : due_);
 }
 
 std::vector<Statement> SizeSurvey::NextStep() {
-  query_ = absl::StrFormat(
-      "select oid, case when has_database_privilege(oid, 'connect') or pg_has_role('pg_read_all_stats', 'usage')"
-      " then pg_database_size(oid) end"
-      " from (select oid from pg_catalog.pg_database where oid > '%d' order by oid limit %d) as step order by oid",
-      last_oid_, kDatabasesPerStep);
+  const char* which = extent_ == DataSize::Extent::kAll ? "true" : "oid < 16384 or datname = current_database()";
+  query_ = absl::StrFormat(kSizesQuery, last_oid_, which, kDatabasesPerStep);
   return {{"size_limit", set_limit_.c_str(), false}, {"sizes", query_.c_str(), false}};
 }
 
 std::optional<DataSize> SizeSurvey::Record(const absl::StatusOr<Rows>& response, Instant now) {
   if (!response.ok()) return Finish(false, now);
   for (const Row& row : response->rows) {
-    const auto oid = row.size() == 2 ? ToInteger(row[0]) : std::nullopt;
+    const auto oid = row.size() == 5 ? ToInteger(row[0]) : std::nullopt;
     if (oid <= last_oid_) return Finish(false, now);
     last_oid_ = *oid;
-    ++databases_;
-    if (const auto bytes = ToNumber(row[1])) sizes_.push_back(*bytes);
+    databases_[row[1].value_or("")] = {
+        .oid = *oid, .bytes = ToNumber(row[2]), .tables = ToNumber(row[3]), .rows = ToNumber(row[4])};
   }
   if (std::ssize(response->rows) == kDatabasesPerStep) return std::nullopt;
   return Finish(true, now);
 }
 
-// The smallest database is a template, which has only the catalogs.
 DataSize SizeSurvey::Finish(bool is_complete, Instant now) {
-  DataSize size{.databases = databases_, .is_complete = is_complete};
-  const double empty_bytes = sizes_.empty() ? 0 : std::ranges::min(sizes_) + kSurplusOfEmptyBytes;
-  for (const double bytes : sizes_) size.bytes += std::max(0.0, bytes - empty_bytes);
+  DataSize size{.databases = std::exchange(databases_, {}),
+                .extent = is_complete ? extent_ : DataSize::Extent::kInterrupted};
+  const double empty_bytes = EmptyBytesOf(size.databases);
+  for (auto& [name, database] : size.databases)
+    if (database.bytes) database.bytes = std::max(0.0, *database.bytes - empty_bytes);
 
   failures_ = is_complete ? 0 : std::min(failures_ + 1, kMostDoublings);
-  due_ = now + kPausePerStep * std::max(1 + databases_ / kDatabasesPerStep, 1 << failures_);
+  pause_ = std::max(kPausePerDatabase * std::ssize(size.databases), kShortestPause * (1 << failures_));
+  due_ = now + pause_;
   last_oid_ = 0;
-  databases_ = 0;
-  sizes_.clear();
   return size;
 }

@@ -9,10 +9,10 @@
 // Measures how much data a server holds, with the rights of any role.
 //
 // The server has to stat each file, and the polls share the session. So each step covers only a few databases and has a
-// time limit, and a survey that takes several steps or fails is repeated less often.
+// time limit, and a survey that covers many databases or fails is repeated less often.
 class SizeSurvey {
  public:
-  explicit SizeSurvey(Duration time_limit);
+  explicit SizeSurvey(Duration time_limit, DataSize::Extent extent = DataSize::Extent::kAll);
 
   // `server` is the result of ServerOf(). The survey of another server begins at once. It is repeated less often while
   // the WAL position stays the same, because only a change of the files themselves can then alter the size.
@@ -21,16 +21,20 @@ class SizeSurvey {
   std::vector<Statement> NextStep();
   // Takes the response to the last of those statements. Returns the size once the survey is over.
   std::optional<DataSize> Record(const absl::StatusOr<Rows>& response, Instant now);
+  // Whether it takes too long to report a loss in time. The exporter's own database then needs a survey of its own.
+  bool is_rare() const;
 
  private:
   DataSize Finish(bool is_complete, Instant now);
 
   const std::string set_limit_;
+  const DataSize::Extent extent_;
   std::string query_, server_;
+  Duration pause_{};
   Instant due_ = Instant::min();
-  std::optional<long long> position_;  // When the last survey began.
-  int failures_ = 0;                   // In a row.
+  std::optional<long long> position_;
+  Instant written_{};  // When that last changed.
+  int failures_ = 0;   // In a row.
   long long last_oid_ = 0;
-  int databases_ = 0;
-  std::vector<double> sizes_;  // Of the databases that the role may measure.
+  std::map<std::string, DatabaseSize> databases_;  // With their catalogs.
 };

@@ -26,15 +26,22 @@ std::string LossOfManualPromotion(const ExpectedLoss& loss, const Now& now) {
   return InWords(loss, now) + (loss.complete_until ? "; later writes would be lost if the leader has not stopped" : "");
 }
 
+std::string SizesText(double bytes, double earlier_bytes) {
+  return earlier_bytes > 0 ? "; it has " + BytesInWords(bytes) + " of data, and had " + BytesInWords(earlier_bytes)
+                           : "";
+}
+
 std::string MissingDataText(const MissingData& missing, const Now& now) {
-  // A second exporter notices the same loss a moment later.
-  constexpr double kMarginSeconds = 60;
   std::string text = "since " + ClockText(missing.since_unix_seconds, now);
-  if (missing.expected_bytes > 0 && missing.kind != MissingData::Kind::kOlderCopy)
-    text += "; it has " + BytesInWords(missing.bytes) + " of data, and had " + BytesInWords(missing.expected_bytes);
-  if (missing.kind == MissingData::Kind::kUpgradeRunning) return text;
-  return text +
-         "; if that is intended, set accept_data_loss: " + AcceptanceText(missing.since_unix_seconds + kMarginSeconds);
+  if (missing.kind != MissingData::Kind::kOlderCopy) text += SizesText(missing.bytes, missing.expected_bytes);
+  if (missing.kind == MissingData::Kind::kArriving) return text;
+  return text + "; " + AcceptanceAdvice("accept_data_loss", missing.since_unix_seconds);
+}
+
+std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {
+  return "since " + ClockText(lost.since_unix_seconds, now) +
+         SizesText(lost.present ? lost.present->bytes.value_or(0) : 0, lost.earlier.bytes.value_or(0)) + "; " +
+         AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds);
 }
 
 std::string DetailText(const Diagnosis& found, const Now& now) {
@@ -45,6 +52,7 @@ std::string DetailText(const Diagnosis& found, const Now& now) {
   if (auto* pool = std::get_if<PoolerLook::Pool>(&found.detail))
     return SessionsText(pool->waiting) + ", the first for " + RoundedInWords(pool->longest_wait_seconds);
   if (auto* missing = std::get_if<MissingData>(&found.detail)) return MissingDataText(*missing, now);
+  if (auto* lost = std::get_if<LostDatabase>(&found.detail)) return LostDatabaseText(*lost, now);
   return std::get<std::string>(found.detail);
 }
 

@@ -319,14 +319,15 @@ std::vector<Story> EventsOf(const ClusterSnapshot& cluster) {
   for (auto& [kind, port] : cluster.routes.services) std::ranges::move(port.Stories(), std::back_inserter(events));
   if (cluster.client_outages) std::ranges::move(cluster.client_outages->Stories(), std::back_inserter(events));
   std::ranges::move(cluster.incidents.Stories(cluster.options.name), std::back_inserter(events));
-  // FailoverHistory has the event of an older copy, if the exporter saw it come back.
-  const auto& missing = cluster.missing_data;
-  if (missing &&
-      (missing->kind != MissingData::Kind::kOlderCopy || cluster.incidents.by_kind().at("older_data").count == 0)) {
-    const Cause& why = CauseOf(missing->kind);
-    events.push_back({missing->since_unix_seconds,
-                      cluster.options.name + ": " + missing->member + " " + std::string(why.is),
-                      std::string(why.runbook)});
+  for (const Diagnosis& found : OfMissingData(cluster.data)) {
+    // FailoverHistory has the event of an older copy, if the exporter saw it come back.
+    if (found.cause == &cause::kOlderCopy && cluster.incidents.by_kind().at("older_data").count > 0) continue;
+    const std::string text = cluster.options.name + ": " + found.who + " " + std::string(found.cause->is);
+    const std::string runbook(found.cause->runbook);
+    if (auto* missing = std::get_if<MissingData>(&found.detail))
+      events.push_back({missing->since_unix_seconds, text, runbook});
+    if (auto* lost = std::get_if<LostDatabase>(&found.detail))
+      events.push_back({lost->since_unix_seconds, text, runbook});
   }
   return events;
 }

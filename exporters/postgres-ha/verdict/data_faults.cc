@@ -1,5 +1,6 @@
 // Lists what is wrong with the data itself.
 #include <algorithm>
+#include <span>
 
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 
@@ -7,25 +8,49 @@ namespace {
 
 // A damaged page counts again only when it is read again.
 constexpr double kChecksumFailureHoldsSeconds = 86400;
+// An alert's summary quotes each cause.
+constexpr std::size_t kMostListedDatabases = 3;
+
+const Cause& CauseOfCluster(const MissingData& missing) {
+  switch (missing.kind) {
+    case MissingData::Kind::kOlderCopy:
+      return cause::kOlderCopy;
+    case MissingData::Kind::kArriving:
+      return missing.is_upgrade || missing.is_recent ? cause::kArriving : cause::kRestoreUnproven;
+    case MissingData::Kind::kEmpty:
+      return missing.is_upgrade ? cause::kUpgradeEmpty : cause::kNewCluster;
+    case MissingData::Kind::kUnproven:
+      return cause::kRestoreUnproven;
+    case MissingData::Kind::kRestored:
+      break;
+  }
+  return cause::kRestored;
+}
+
+const Cause& CauseOfDatabase(const LostDatabase& lost) {
+  if (!lost.present) return cause::kDatabaseGone;
+  return lost.present->tables == 0 ? cause::kTablesGone : cause::kCollapsed;
+}
 
 }  // namespace
 
-const Cause& CauseOf(MissingData::Kind kind) {
-  switch (kind) {
-    case MissingData::Kind::kNewCluster:
-      return cause::kNewCluster;
-    case MissingData::Kind::kOlderCopy:
-      return cause::kOlderCopy;
-    case MissingData::Kind::kUpgradeRunning:
-      return cause::kUpgradeRunning;
-    case MissingData::Kind::kUpgradeEmpty:
-      return cause::kUpgradeEmpty;
-    case MissingData::Kind::kUpgradeUnproven:
-      return cause::kUpgradeUnproven;
-    case MissingData::Kind::kCollapsed:
-      break;
+Causes OfMissingData(const DataStatus& data) {
+  Causes causes;
+  if (data.cluster) causes.push_back({&CauseOfCluster(*data.cluster), data.cluster->member, *data.cluster});
+  for (const LostDatabase& lost :
+       std::span(data.databases).first(std::min(data.databases.size(), kMostListedDatabases)))
+    causes.push_back({.cause = &CauseOfDatabase(lost),
+                      .who = lost.name.empty() ? "" : "database " + lost.name,
+                      .detail = lost,
+                      .judged_as = lost.must_last ? nullptr : &cause::kRestoreUnproven});
+  if (data.databases.size() > kMostListedDatabases) {
+    const auto latest = std::ranges::max(data.databases, {}, &LostDatabase::since_unix_seconds);
+    causes.push_back({.cause = &cause::kMoreDatabasesLost,
+                      .detail = std::to_string(data.databases.size()) + " in all; " +
+                                AcceptanceAdvice("accept_data_loss", latest.since_unix_seconds),
+                      .judged_as = causes.back().judged_as});
   }
-  return cause::kCollapsed;
+  return causes;
 }
 
 Causes OfDamagedPages(const ClusterSnapshot& cluster, const MemberSnapshot& m, const ServerHealth& health) {
@@ -38,22 +63,18 @@ Causes OfDamagedPages(const ClusterSnapshot& cluster, const MemberSnapshot& m, c
 }
 
 Causes WithMissingData(const ClusterSnapshot& cluster, Causes causes) {
-  Causes of_data;
-  if (const auto& missing = cluster.missing_data)
-    of_data.push_back({&CauseOf(missing->kind), missing->member, *missing});
-  const auto rejection = std::ranges::find_if(causes, [&](const Diagnosis& found) {
-    return found.cause == cause::Of(Answer::kDenied) && found.who == cluster.postgres.last_holder();
-  });
-  if (rejection != causes.end() && cluster.state.up != true) {
-    if (cluster.lost_login == LostLogin::Suspicion::kPossible) rejection->cause = &cause::kRoleMayBeGone;
-    if (cluster.lost_login == LostLogin::Suspicion::kLikely) {
-      of_data.push_back({&cause::kRoleGone, rejection->who, rejection->detail});
-      causes.erase(rejection);
-    }
-  }
+  const auto is_rejection = [](const Diagnosis& found) { return found.cause == cause::Of(Answer::kDenied); };
+  if (cluster.data.lacks_own_database) std::erase_if(causes, is_rejection);
+  for (Diagnosis& found : causes)
+    if (is_rejection(found) && cluster.login_has_worked && cluster.state.up != true &&
+        found.who == cluster.postgres.last_holder())
+      found.cause = &cause::kLoginLost;
+  const Causes of_data = OfMissingData(cluster.data);
   // The advice on the data must come before any on the standbys, which may have its last copy.
   const auto after_outages = std::ranges::find_if(
       causes, [](const Diagnosis& found) { return found.ToFound().fault().level != FaultLevel::kOutage; });
   causes.insert(after_outages, of_data.begin(), of_data.end());
+  if (cluster.data.has_lost_writes) causes.push_back({&cause::kWritesLost});
+  if (cluster.data.is_acceptance_ahead) causes.push_back({&cause::kAcceptanceAhead});
   return causes;
 }

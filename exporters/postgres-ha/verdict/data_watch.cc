@@ -13,30 +13,42 @@ constexpr Duration kSaveInterval = std::chrono::seconds(10);
 // A standby that keeps up lacks less than this. It is the default of Patroni's maximum_lag_on_failover.
 constexpr long long kOrdinaryLagBytes = 1 << 20;
 
-// A dump leaves the bloat behind, so half of the size counts as all of the data.
-constexpr double kArrivedRatio = 0.5;
 // The empty tables and indexes that an application creates at its start may be most of a small cluster.
 constexpr double kSmallClusterBytes = 32 << 20;
 constexpr double kSmallArrivedRatio = 0.9;
 constexpr double kEmptyRatio = 0.1;
-// A restore grows by this much within kRestorePatienceSeconds. The application's own writes are usually slower.
-constexpr double kRestoreStepRatio = 0.002;
+// A restore grows this fast, or would be complete in that time. The application's own writes are usually slower.
+constexpr double kRestoreBytesPerSecond = 1 << 20, kSlowRestoreSeconds = 3600;
 constexpr double kSmallestRestoreStepBytes = 1 << 20;
-
-// A clean-up leaves more than this.
-constexpr double kCollapsedRatio = 0.02;
-constexpr double kSmallestCollapseBytes = 1 << 20;
-constexpr double kLastingSeconds = 3600;
+// A restore may pause for twice as long as it has run, within these limits. So an empty server pages soon, even if the
+// application creates its tables there.
+constexpr double kShortestRestorePauseSeconds = 45, kLongestRestorePauseSeconds = 180;
+// Only a survey shows whether a restore has stopped, but a server may be too slow for any.
+constexpr double kSurveyOverdueSeconds = 900;
 
 long long StartOf(const SqlLook& look) { return std::llround(1e6 * look.start_unix_seconds); }
 
 // A survey that failed shows no shrinking.
-std::optional<DataSize> SizeAfter(const std::optional<DataSize>& known, const std::optional<DataSize>& measured) {
-  if (!measured) return known;
-  if (measured->is_complete || !known) return measured;
-  return DataSize{.bytes = std::max(known->bytes, measured->bytes),
-                  .databases = std::max(known->databases, measured->databases),
-                  .is_complete = false};
+std::optional<ClusterSize> SizeAfter(const std::optional<ClusterSize>& known, const std::optional<DataSize>& measured) {
+  if (!measured || measured->extent == DataSize::Extent::kOwnDatabase) return known;
+  const bool is_complete = measured->extent == DataSize::Extent::kAll;
+  ClusterSize size = is_complete ? ClusterSize() : known.value_or(ClusterSize());
+  size.bytes = std::max(size.bytes, measured->bytes());
+  size.databases = std::max(size.databases, static_cast<int>(measured->databases.size()));
+  size.is_complete = is_complete;
+  for (auto& [name, database] : measured->databases)
+    if (database.rows) size.own = database;
+  return size;
+}
+
+// If the rows of a database are back, so is its data, however much bloat the dump has left behind.
+bool HasArrived(const ClusterSize& present, const ClusterSize& expected) {
+  const bool has_rows = expected.own.rows > 0 && IsBack(present.own.rows.value_or(0), *expected.own.rows);
+  if (expected.bytes == 0) return has_rows && present.databases >= expected.databases;
+  const double bloat_bytes = has_rows ? expected.own.bytes.value_or(0) - present.own.bytes.value_or(0) : 0;
+  const double bytes = present.bytes + std::max(0.0, bloat_bytes);
+  return expected.bytes < kSmallClusterBytes ? bytes >= kSmallArrivedRatio * expected.bytes
+                                             : IsBack(bytes, expected.bytes);
 }
 
 // Not every poll reads the flushed position and the size.
@@ -91,13 +103,29 @@ bool HasReturned(const DataMark& expected, const DataMark& copy, const DataMark&
 
 }  // namespace
 
-void DataWatch::LastingSize::Add(double bytes, double unix_seconds) {
-  if (!recent_bytes || unix_seconds - recent_unix_seconds > kLastingSeconds) {
-    earlier_bytes = recent_bytes.value_or(bytes);
-    recent_bytes = bytes;
-    recent_unix_seconds = unix_seconds;
-  }
-  recent_bytes = std::min(*recent_bytes, bytes);
+void DataWatch::Configure(const DataSetOptions& options) {
+  acceptance_.Configure(options.loss_accepted_unix_seconds);
+  databases_.Configure(options);
+}
+
+void DataWatch::ApplyAcceptance(const Now& now) {
+  acceptance_.Observe(now.unix_seconds);
+  databases_.Accept(acceptance_, now.unix_seconds);
+  if (missing_ && acceptance_.Covers(missing_since_, now.unix_seconds)) AdoptPresent();
+}
+
+void DataWatch::ObserveLogin(const SqlLook& look, const std::string& database, const Now& now) {
+  if (!look.lacks_database) return lacks_database_since_.reset();
+  own_database_ = database;
+  if (!lacks_database_since_) lacks_database_since_ = now.at;
+  if (Seconds(now.at - *lacks_database_since_) >= kShortestRestorePauseSeconds)
+    databases_.ObserveAbsence(database, now.unix_seconds);
+}
+
+void DataWatch::ObserveLostWrites(double unix_seconds, const Loss& loss) {
+  if (loss.low_bytes.value_or(0) <= 0 || unix_seconds <= lost_writes_unix_seconds_) return;
+  lost_writes_unix_seconds_ = unix_seconds;
+  ++revision_;
 }
 
 void DataWatch::Observe(const Members& members, const MemberId& leader, const Now& now) {
@@ -112,16 +140,17 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const No
   const bool is_new = !missing_ || IsUnsettled(now);
   if (!expected_ || (is_new && IsServedElsewhere(*expected_, present_, members, now.at))) AdoptPresent();
   const bool has_taken_over = missing_ != Kind::kOlderCopy && HasTakenOver(*expected_, present_, look);
-  if (has_taken_over && present_.system_identifier == expected_->system_identifier) expected_ = present_;
-  missing_ = Judge(before, now);
-  if (missing_ && (!was_missing || (was_missing == Kind::kCollapsed && missing_ != was_missing)))
-    missing_since_ = now.unix_seconds;
-
-  const bool is_accepted = missing_ && missing_since_ <= accepted_until_;
-  const bool is_upgraded = !missing_ && present_.system_identifier != expected_->system_identifier;
-  if (is_accepted || is_upgraded) AdoptPresent();
-  if (!missing_ || missing_ == Kind::kCollapsed) expected_ = present_;
-  if (!missing_ && present_.size && present_.size->is_complete) lasting_.Add(present_.size->bytes, now.unix_seconds);
+  if (has_taken_over && present_.system_identifier == expected_->system_identifier) Advance();
+  if (present_.system_identifier != before.system_identifier) databases_.ForgetOids();
+  if (look.size) {
+    databases_.Observe(*look.size, now.unix_seconds);
+    released_sum_.clear();
+  }
+  missing_ = Judge(before, look.size && look.size->extent == DataSize::Extent::kAll, now);
+  const bool is_replaced = present_.system_identifier != expected_->system_identifier;
+  if ((missing_ || is_replaced) && !was_missing) missing_since_ = now.unix_seconds;
+  if (!missing_ && is_replaced && !IsUpgrade()) restored_unix_seconds_ = now.unix_seconds;
+  if (!missing_) Advance();
 
   const bool is_news = missing_ != was_missing || present_.start_microseconds != before.start_microseconds ||
                        present_.member != before.member || present_.size != before.size;
@@ -132,71 +161,100 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const No
   ++revision_;
 }
 
+// A lost database may be restored into a new cluster, which must then reach the size from before the loss.
+void DataWatch::Advance() {
+  const std::optional<ClusterSize> size = databases_.Lost().empty() ? present_.size : expected_->size;
+  expected_ = present_;
+  expected_->size = size;
+}
+
 void DataWatch::AdoptPresent() {
   expected_ = present_;
   missing_.reset();
-  lasting_ = {};
+  databases_.Reset();
 }
 
-std::optional<MissingData::Kind> DataWatch::Judge(const DataMark& before, const Now& now) {
-  if (present_.system_identifier != expected_->system_identifier)
-    return present_.major_version > expected_->major_version ? JudgeUpgrade(before, now) : Kind::kNewCluster;
-  const bool is_older =
-      missing_ == Kind::kOlderCopy ? !HasReturned(*expected_, before, present_) : IsBehind(present_, *expected_);
-  if (is_older) return Kind::kOlderCopy;
-  return HasCollapsed() ? std::optional(Kind::kCollapsed) : std::nullopt;
-}
-
-bool DataWatch::HasCollapsed() const {
-  const bool had_collapsed = missing_ == Kind::kCollapsed;
-  if (!present_.size || !present_.size->is_complete) return had_collapsed;
-  const bool lost_database = expected_->size && present_.size->databases < expected_->size->databases;
-  const double collapsed_ratio = lost_database ? kEmptyRatio : kCollapsedRatio;
-  const double limit_ratio = had_collapsed ? kArrivedRatio : collapsed_ratio;
-  return lasting_.bytes() >= kSmallestCollapseBytes && present_.size->bytes < limit_ratio * lasting_.bytes();
-}
-
-void DataWatch::TrackArrival(double expected_bytes, const Now& now) {
-  const double step_bytes =
-      std::min(expected_bytes / 4, std::max(kSmallestRestoreStepBytes, kRestoreStepRatio * expected_bytes));
-  const bool has_grown = expected_bytes > 0 && BytesOf(present_) >= arrival_.bytes + step_bytes;
-  if (has_grown) arrival_.progress_unix_seconds = now.unix_seconds;
-  if (!has_grown && now.unix_seconds - arrival_.measured_unix_seconds <= kRestorePatienceSeconds) return;
-  arrival_.bytes = BytesOf(present_);
-  arrival_.measured_unix_seconds = now.unix_seconds;
-}
-
-std::optional<MissingData::Kind> DataWatch::JudgeUpgrade(const DataMark& before, const Now& now) {
-  if (present_.system_identifier != before.system_identifier)
+std::optional<MissingData::Kind> DataWatch::Judge(const DataMark& before, bool is_surveyed, const Now& now) {
+  if (present_.system_identifier == expected_->system_identifier) {
+    const bool is_older =
+        missing_ == Kind::kOlderCopy ? !HasReturned(*expected_, before, present_) : IsBehind(present_, *expected_);
+    // What another server lacked meanwhile says nothing about this one.
+    if (missing_ && !is_older && !is_surveyed) databases_.RetractSince(missing_since_);
+    return is_older ? std::optional(Kind::kOlderCopy) : std::nullopt;
+  }
+  if (present_.system_identifier != before.system_identifier) {
     arrival_ = {.has_old_transactions = present_.next_transaction >= expected_->next_transaction,
+                .began_unix_seconds = now.unix_seconds,
                 .progress_unix_seconds = now.unix_seconds,
                 .measured_unix_seconds = now.unix_seconds};
-  const double expected_bytes = BytesOf(*expected_);
-  const double bytes = BytesOf(present_);
-  TrackArrival(expected_bytes, now);
-  const bool is_arriving = now.unix_seconds - arrival_.progress_unix_seconds <= kRestorePatienceSeconds;
-  const bool is_measured = expected_->size && present_.size && present_.size->is_complete;
-  const bool sizes_decide = is_measured && expected_bytes > 0;
+    // Another empty server repairs nothing.
+    if (missing_ != Kind::kEmpty) missing_ = Kind::kArriving;
+  }
+  if (before.is_restored) arrival_.measured_unix_seconds = now.unix_seconds;
+  const bool is_overdue = now.unix_seconds - arrival_.measured_unix_seconds > kSurveyOverdueSeconds;
+  return is_surveyed || is_overdue ? JudgeNewCluster(now) : missing_;
+}
 
-  const bool lacks_database = is_measured && present_.size->databases < expected_->size->databases;
-  const double arrived_ratio = expected_bytes < kSmallClusterBytes ? kSmallArrivedRatio : kArrivedRatio;
-  const bool has_size = expected_bytes > 0 && bytes >= arrived_ratio * expected_bytes;
-  if (is_arriving && has_size && !lacks_database) return std::nullopt;
-  if (arrival_.has_old_transactions && present_.size && !sizes_decide && !lacks_database) return std::nullopt;
-  if (is_arriving) return Kind::kUpgradeRunning;
-  const bool is_empty = sizes_decide ? bytes < kEmptyRatio * expected_bytes : lacks_database && bytes == 0;
-  return is_empty ? Kind::kUpgradeEmpty : Kind::kUpgradeUnproven;
+// Returns whether the data is still arriving.
+bool DataWatch::TrackArrival(const Now& now) {
+  const double pause_seconds = std::clamp(2 * (arrival_.progress_unix_seconds - arrival_.began_unix_seconds),
+                                          kShortestRestorePauseSeconds, kLongestRestorePauseSeconds);
+  const double expected_bytes = BytesOf(*expected_);
+  const double bytes_per_second = std::min(kRestoreBytesPerSecond, expected_bytes / kSlowRestoreSeconds);
+  const double step_bytes =
+      std::min(expected_bytes / 4, std::max(kSmallestRestoreStepBytes, bytes_per_second * pause_seconds));
+  const bool has_grown = expected_bytes > 0 && BytesOf(present_) >= arrival_.bytes + step_bytes;
+  if (has_grown) arrival_.progress_unix_seconds = now.unix_seconds;
+  if (has_grown || now.unix_seconds - arrival_.measured_unix_seconds > pause_seconds) {
+    arrival_.bytes = BytesOf(present_);
+    arrival_.measured_unix_seconds = now.unix_seconds;
+  }
+  return now.unix_seconds - arrival_.progress_unix_seconds <= pause_seconds;
+}
+
+// Once most of the data is there, DatabaseWatch reports any database that has not come with it.
+std::optional<MissingData::Kind> DataWatch::JudgeNewCluster(const Now& now) {
+  const bool is_arriving = TrackArrival(now);
+  const ClusterSize unmeasured{.is_complete = false};
+  const ClusterSize expected = expected_->size.value_or(unmeasured), present = present_.size.value_or(unmeasured);
+  const bool sizes_decide = present.is_complete && expected.bytes > 0;
+  const bool lacks_database = present.is_complete && present.databases < expected.databases;
+  const std::vector<LostDatabase> lost = databases_.Lost();
+
+  const bool is_pg_upgrade = IsUpgrade() && arrival_.has_old_transactions && !sizes_decide && !lacks_database;
+  const bool may_be_restore = is_arriving || missing_ == Kind::kArriving || expected.bytes == 0;
+  arrival_.has_arrived |= is_pg_upgrade || (may_be_restore && HasArrived(present, expected));
+  const bool lacks_vital_database = std::ranges::any_of(lost, &LostDatabase::must_last);
+  const bool awaits_rest = is_arriving && (missing_ == Kind::kArriving ? !lost.empty() : lacks_vital_database);
+  if (arrival_.has_arrived && !awaits_rest) return std::nullopt;
+  // A page that has been sent lasts until the data is back.
+  if (is_arriving) return missing_;
+  const bool is_empty = sizes_decide ? present.bytes < kEmptyRatio * expected.bytes
+                                     : lacks_database || (present.is_complete && !IsUpgrade());
+  return is_empty || lacks_vital_database ? Kind::kEmpty : Kind::kUnproven;
 }
 
 bool DataWatch::IsUnsettled(const Now& now) const {
   return missing_ && present_.member != expected_->member && now.unix_seconds - missing_since_ < kSettleSeconds;
 }
 
-std::optional<MissingData> DataWatch::Missing(const Now& now) const {
-  if (!missing_ || missing_since_ <= accepted_until_ || IsUnsettled(now)) return std::nullopt;
-  return MissingData{.kind = *missing_,
-                     .member = present_.member,
-                     .since_unix_seconds = missing_since_,
-                     .expected_bytes = missing_ == Kind::kCollapsed ? lasting_.bytes() : BytesOf(*expected_),
-                     .bytes = BytesOf(present_)};
+DataStatus DataWatch::Status(const Now& now) const {
+  const double hour_ago = now.unix_seconds - kEventSeconds;
+  DataStatus status{.databases = databases_.Lost(),
+                    .has_lost_writes = lost_writes_unix_seconds_ > hour_ago,
+                    .is_acceptance_ahead = acceptance_.IsAhead(now.unix_seconds)};
+  // A fault of the whole cluster explains what has gone with it.
+  if (missing_) std::erase_if(status.databases, [&](auto& lost) { return lost.since_unix_seconds >= missing_since_; });
+  const auto is_own = [&](const LostDatabase& lost) { return lost.name == own_database_ && lost.must_last; };
+  status.lacks_own_database = lacks_database_since_ && std::ranges::any_of(status.databases, is_own);
+  const bool is_restored = restored_unix_seconds_ > hour_ago && !acceptance_.Covers(missing_since_, now.unix_seconds);
+  if ((missing_ || is_restored) && !IsUnsettled(now))
+    status.cluster = MissingData{.kind = missing_.value_or(Kind::kRestored),
+                                 .member = present_.member,
+                                 .is_upgrade = IsUpgrade(),
+                                 .is_recent = now.unix_seconds - missing_since_ < 2 * kShortestRestorePauseSeconds,
+                                 .since_unix_seconds = missing_since_,
+                                 .expected_bytes = missing_ ? BytesOf(*expected_) : 0,
+                                 .bytes = BytesOf(present_)};
+  return status;
 }

@@ -4,7 +4,18 @@
 
 #include "common/json.h"
 #include "common/text/json_writer.h"
+#include "common/verdict/loss.h"
+#include "exporters/postgres-ha/verdict/database_watch.h"
 #include "exporters/postgres-ha/verdict/members.h"
+
+// The sum of a DataSize.
+struct ClusterSize {
+  double bytes = 0;
+  int databases = 0;
+  bool is_complete = true;  // Otherwise both are lower bounds.
+  DatabaseSize own = {};    // The database to which the exporter connects.
+  bool operator==(const ClusterSize&) const = default;
+};
 
 // What a leader had at one moment.
 struct DataMark {
@@ -15,73 +26,83 @@ struct DataMark {
   long long start_microseconds = 0;  // The start of the postmaster, which identifies the server.
   double seen_unix_seconds = 0;
   bool is_restored = false;  // It comes from the state file.
-  std::optional<DataSize> size = {};
+  std::optional<ClusterSize> size = {};
 };
 
-// The leader lacks data that the cluster had.
+// The leader is not the continuation of the cluster that had the data.
 struct MissingData {
   enum class Kind {
-    kNewCluster,       // It has another system identifier, and no higher major version.
-    kOlderCopy,        // It lacks WAL that had been flushed.
-    kUpgradeRunning,   // It has a higher major version, and the data may still arrive.
-    kUpgradeEmpty,     // Next to nothing has arrived.
-    kUpgradeUnproven,  // Only a part has arrived, or the sizes cannot show it.
-    kCollapsed,        // It is the same cluster, and nearly empty.
+    kOlderCopy,  // It lacks WAL that had been flushed. The others have a new system identifier.
+    kArriving,   // The data may still arrive.
+    kEmpty,      // It has not arrived.
+    kUnproven,   // Only a part has arrived, or the sizes cannot show it.
+    kRestored,   // It has arrived within the last hour, possibly from an old dump.
   };
   Kind kind;
   std::string member;
+  bool is_upgrade = false;  // It has a higher major version.
+  bool is_recent = false;   // It may yet prove to be empty, and a ticket would then only repeat the page.
   double since_unix_seconds = 0;
   double expected_bytes = 0, bytes = 0;
+};
+
+struct DataStatus {
+  std::optional<MissingData> cluster = {};
+  std::vector<LostDatabase> databases = {};
+  bool lacks_own_database = false;  // One of them is the reason why the exporter cannot log in.
+  bool has_lost_writes = false;     // In a failover or split brain of the last hour.
+  bool is_acceptance_ahead = false;
 };
 
 // Compares each poll of the leader with the last one that had the cluster's data. That record does not advance while
 // data is missing, so the fault lasts until the data is back or the operator accepts the loss. METHOD.md has the rules.
 class DataWatch {
  public:
-  // A loss that was noticed until this time is accepted.
-  void AcceptUntil(double unix_seconds) { accepted_until_ = unix_seconds; }
+  void Configure(const DataSetOptions& options);
+  // Call it with each piece of evidence, before the others.
+  void ApplyAcceptance(const Now& now);
   // Takes the last poll of the leader, which must have been writable.
   void Observe(const Members& members, const MemberId& leader, const Now& now);
+  // Takes any poll of the last leader, with the database of its login.
+  void ObserveLogin(const SqlLook& look, const std::string& database, const Now& now);
+  void ObserveLostWrites(double unix_seconds, const Loss& loss);
 
-  std::optional<MissingData> Missing(const Now& now) const;
+  DataStatus Status(const Now& now) const;
 
-  int revision() const { return revision_; }
+  int revision() const { return revision_ + databases_.revision() + acceptance_.revision(); }
   JsonValue Save() const;
   void Restore(JsonView saved, const Now& now);
 
  private:
   using Kind = MissingData::Kind;
-  // A restore has this long to begin, and then for each further step.
-  static constexpr double kRestorePatienceSeconds = 180;
-  // How the data of an upgrade arrives.
+  // How the data arrives in a new cluster.
   struct Arrival {
     bool has_old_transactions = false;  // pg_upgrade continues the transaction IDs.
-    double progress_unix_seconds = 0;   // When it last grew as fast as a restore does.
+    bool has_arrived = false;           // Most of it has, but single databases may follow.
+    double began_unix_seconds = 0;
+    double progress_unix_seconds = 0;  // When it last grew as fast as a restore does.
     double bytes = 0, measured_unix_seconds = 0;
   };
-  // The lowest size of the last one to two hours, so that data which comes and goes is not missed when it goes.
-  struct LastingSize {
-    std::optional<double> earlier_bytes = {}, recent_bytes = {};
-    double recent_unix_seconds = 0;
 
-    double bytes() const { return std::min(earlier_bytes.value_or(0), recent_bytes.value_or(0)); }
-    void Add(double bytes, double unix_seconds);
-  };
-
-  std::optional<Kind> Judge(const DataMark& before, const Now& now);
-  std::optional<Kind> JudgeUpgrade(const DataMark& before, const Now& now);
-  void TrackArrival(double expected_bytes, const Now& now);
-  bool HasCollapsed() const;
+  std::optional<Kind> Judge(const DataMark& before, bool is_surveyed, const Now& now);
+  std::optional<Kind> JudgeNewCluster(const Now& now);
+  bool TrackArrival(const Now& now);
+  bool IsUpgrade() const { return present_.major_version > expected_->major_version; }
   bool IsUnsettled(const Now& now) const;
+  void Advance();
   void AdoptPresent();
 
-  double accepted_until_ = 0;
+  Acceptance acceptance_;
+  DatabaseWatch databases_;
   std::optional<DataMark> expected_;
   DataMark present_;
   std::optional<Kind> missing_;
   double missing_since_ = 0;
   Arrival arrival_;
-  LastingSize lasting_;
+  std::optional<double> restored_unix_seconds_, lost_writes_unix_seconds_;
+  std::optional<Instant> lacks_database_since_;
+  std::string own_database_;
+  JsonObject released_sum_;  // What version 0.5 saved stays in the file until a survey supersedes it.
   Instant polled_ = Instant::min(), revised_ = Instant::min();
   long long revised_flushed_ = 0;
   int revision_ = 0;

@@ -1,17 +1,35 @@
-// Saves and restores a DataWatch.
+// Saves and restores a DataWatch and its DatabaseWatch.
 #include <algorithm>
-#include <array>
 
 #include "exporters/postgres-ha/verdict/data_watch.h"
 
 namespace {
 
-// A new process has measured the size by then.
-constexpr double kFirstSurveySeconds = 45;
+// The first name of each kind is written. Version 0.5 also wrote the last one.
+constexpr std::pair<std::string_view, MissingData::Kind> kMissingDataNames[] = {
+    {"older_copy", MissingData::Kind::kOlderCopy},
+    {"upgrade_running", MissingData::Kind::kArriving},
+    {"new_cluster", MissingData::Kind::kEmpty},
+    {"upgrade_unproven", MissingData::Kind::kUnproven},
+    {"upgrade_empty", MissingData::Kind::kEmpty}};
 
-// In the order of MissingData::Kind.
-constexpr std::array<std::string_view, 6> kMissingDataNames = {"new_cluster",   "older_copy",       "upgrade_running",
-                                                               "upgrade_empty", "upgrade_unproven", "collapsed"};
+std::string_view SavedNameOf(std::optional<MissingData::Kind> missing) {
+  for (auto [name, kind] : kMissingDataNames)
+    if (kind == missing) return name;
+  return "";
+}
+
+JsonValue SaveSize(const std::optional<DatabaseSize>& size) {
+  if (!size) return nullptr;
+  return JsonObject{{"oid", size->oid}, {"bytes", size->bytes}, {"tables", size->tables}, {"rows", size->rows}};
+}
+
+DatabaseSize RestoreSize(JsonView saved) {
+  return {.oid = saved["oid"].Integer().value_or(0),
+          .bytes = saved["bytes"].Number(),
+          .tables = saved["tables"].Number(),
+          .rows = saved["rows"].Number()};
+}
 
 JsonValue SaveMark(const DataMark& mark) {
   JsonObject saved = {{"member", mark.member},
@@ -24,8 +42,10 @@ JsonValue SaveMark(const DataMark& mark) {
                       {"start_microseconds", mark.start_microseconds},
                       {"seen", mark.seen_unix_seconds}};
   if (const auto& size = mark.size)
-    saved.emplace_back(
-        "size", JsonObject{{"bytes", size->bytes}, {"databases", size->databases}, {"complete", size->is_complete}});
+    saved.emplace_back("size", JsonObject{{"bytes", size->bytes},
+                                          {"databases", size->databases},
+                                          {"complete", size->is_complete},
+                                          {"own", SaveSize(size->own)}});
   return saved;
 }
 
@@ -42,9 +62,10 @@ DataMark RestoreMark(JsonView saved) {
                 .seen_unix_seconds = saved["seen"].Number().value_or(0),
                 .is_restored = true};
   if (const JsonView size = saved["size"]; size.IsObject())
-    mark.size = DataSize{.bytes = size["bytes"].Number().value_or(0),
-                         .databases = static_cast<int>(size["databases"].Integer().value_or(0)),
-                         .is_complete = size["complete"].Bool().value_or(false)};
+    mark.size = ClusterSize{.bytes = size["bytes"].Number().value_or(0),
+                            .databases = static_cast<int>(size["databases"].Integer().value_or(0)),
+                            .is_complete = size["complete"].Bool().value_or(false),
+                            .own = RestoreSize(size["own"])};
   return mark;
 }
 
@@ -54,15 +75,19 @@ JsonValue DataWatch::Save() const {
   if (!expected_) return nullptr;
   return JsonObject{{"expected", SaveMark(*expected_)},
                     {"present", SaveMark(present_)},
-                    {"missing", missing_ ? kMissingDataNames.at(static_cast<std::size_t>(*missing_)) : ""},
+                    {"missing", SavedNameOf(missing_)},
                     {"missing_since", missing_since_},
                     {"arrival", JsonObject{{"old_transactions", arrival_.has_old_transactions},
+                                           {"arrived", arrival_.has_arrived},
+                                           {"began", arrival_.began_unix_seconds},
                                            {"progress", arrival_.progress_unix_seconds},
                                            {"bytes", arrival_.bytes},
                                            {"measured", arrival_.measured_unix_seconds}}},
-                    {"lasting", JsonObject{{"earlier_bytes", lasting_.earlier_bytes},
-                                           {"recent_bytes", lasting_.recent_bytes},
-                                           {"recent", lasting_.recent_unix_seconds}}}};
+                    {"databases", databases_.Save()},
+                    {"lasting", released_sum_},
+                    {"acceptance", acceptance_.Save()},
+                    {"restored", restored_unix_seconds_},
+                    {"lost_writes", lost_writes_unix_seconds_}};
 }
 
 void DataWatch::Restore(JsonView saved, const Now& now) {
@@ -70,20 +95,63 @@ void DataWatch::Restore(JsonView saved, const Now& now) {
   if (expected.system_identifier.empty()) return;
   expected_ = expected;
   present_ = RestoreMark(saved["present"]);
-  const auto name = std::ranges::find(kMissingDataNames, saved["missing"].String().value_or(""));
-  if (name != kMissingDataNames.end()) missing_ = static_cast<Kind>(name - kMissingDataNames.begin());
+  for (auto [name, kind] : kMissingDataNames)
+    if (saved["missing"].String() == name) missing_ = kind;
   missing_since_ = saved["missing_since"].Number().value_or(now.unix_seconds);
 
   const JsonView arrival = saved["arrival"];
   arrival_ = {.has_old_transactions = arrival["old_transactions"].Bool().value_or(false),
+              .has_arrived = arrival["arrived"].Bool().value_or(false),
+              .began_unix_seconds = arrival["began"].Number().value_or(0),
               .progress_unix_seconds = arrival["progress"].Number().value_or(0),
               .bytes = arrival["bytes"].Number().value_or(0),
               .measured_unix_seconds = arrival["measured"].Number().value_or(0)};
-  if (missing_ == Kind::kUpgradeRunning)
-    arrival_.progress_unix_seconds =
-        std::max(arrival_.progress_unix_seconds, now.unix_seconds - kRestorePatienceSeconds + kFirstSurveySeconds);
+  databases_.Restore(saved["databases"]);
+  acceptance_.Restore(saved["acceptance"]);
+  restored_unix_seconds_ = saved["restored"].Number();
+  lost_writes_unix_seconds_ = saved["lost_writes"].Number();
+  // Version 0.5 knew only the sum of all databases.
   const JsonView lasting = saved["lasting"];
-  lasting_ = {.earlier_bytes = lasting["earlier_bytes"].Number(),
-              .recent_bytes = lasting["recent_bytes"].Number(),
-              .recent_unix_seconds = lasting["recent"].Number().value_or(0)};
+  const auto earlier_bytes = lasting["earlier_bytes"].Number(), recent_bytes = lasting["recent_bytes"].Number();
+  if (!earlier_bytes || !recent_bytes) return;
+  released_sum_ = {
+      {"earlier_bytes", earlier_bytes}, {"recent_bytes", recent_bytes}, {"recent", lasting["recent"].Number()}};
+  const auto lost_since = saved["missing"].String() == "collapsed" ? std::optional(missing_since_) : std::nullopt;
+  if (!saved["databases"].IsObject()) databases_.RestoreSum(std::min(*earlier_bytes, *recent_bytes), lost_since);
+}
+
+JsonValue DatabaseWatch::Save() const {
+  JsonArray histories;
+  for (auto& [name, history] : histories_)
+    histories.push_back(JsonObject{{"name", name},
+                                   {"usual", SaveSize(history.usual)},
+                                   {"usual_since", history.usual_since},
+                                   {"latest", SaveSize(history.latest)},
+                                   {"lowest", SaveSize(history.lowest)},
+                                   {"lowest_since", history.lowest_since},
+                                   {"present", SaveSize(history.present)},
+                                   {"lost_since", history.lost_since},
+                                   {"nearly_all", history.was_nearly_all}});
+  return JsonObject{{"surveyed", has_surveyed_}, {"histories", histories}};
+}
+
+void DatabaseWatch::Restore(JsonView saved) {
+  has_surveyed_ = saved["surveyed"].Bool().value_or(false);
+  for (const JsonView entry : saved["histories"].Items())
+    histories_[std::string(entry["name"].String().value_or(""))] = {
+        .usual = RestoreSize(entry["usual"]),
+        .usual_since = entry["usual_since"].Number().value_or(0),
+        .latest = entry["latest"].IsObject() ? std::optional(RestoreSize(entry["latest"])) : std::nullopt,
+        .lowest = RestoreSize(entry["lowest"]),
+        .lowest_since = entry["lowest_since"].Number().value_or(0),
+        .present = entry["present"].IsObject() ? std::optional(RestoreSize(entry["present"])) : std::nullopt,
+        .lost_since = entry["lost_since"].Number(),
+        .was_nearly_all = entry["nearly_all"].Bool().value_or(false)};
+}
+
+void DatabaseWatch::RestoreSum(double bytes, std::optional<double> lost_since) {
+  histories_[""] = {.usual = {.bytes = bytes},
+                    .present = DatabaseSize(),
+                    .lost_since = lost_since,
+                    .was_nearly_all = lost_since.has_value()};
 }

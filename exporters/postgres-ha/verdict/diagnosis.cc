@@ -239,7 +239,7 @@ Causes OfState(const ClusterSnapshot& cluster) {
 // Only English messages are understood. The advice for any rejected login names the database too.
 bool ConcernsDatabase(const std::string& error) {
   return absl::StrContains(error, "permission denied for database") || absl::StrContains(error, "no such database") ||
-         (absl::StrContains(error, "database \"") && absl::StrContains(error, "\" does not exist"));
+         LacksDatabase(error);
 }
 
 }  // namespace

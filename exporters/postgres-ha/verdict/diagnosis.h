@@ -34,7 +34,7 @@ Causes OfFormerLeadersSites(const ClusterSnapshot& cluster);
 // Whether a member of the site follows the leader, as far as is known.
 bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site);
 
-const Cause& CauseOf(MissingData::Kind kind);
+Causes OfMissingData(const DataStatus& data);
 // Adds what is missing of the data, which applies whether or not the cluster is up.
 Causes WithMissingData(const ClusterSnapshot& cluster, Causes causes);
 // Reports checksum failures, unless they are from before the exporter's first start.

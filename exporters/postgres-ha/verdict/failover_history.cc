@@ -155,20 +155,20 @@ void FailoverHistory::DetectRestart(const Poll& poll) {
   if (!restarted && !promoted) return;
   const bool replaced = restarted && promoted && IsAnotherServer(poll.before, poll.member, poll.now);
   if (replaced) RecordFailover(poll, &poll.before);
-  if (restarted && look.position && look.position < poll.before.wal.flushed) return RecordRollback(poll);
+  if (restarted && look.position && look.position < poll.before.wal.flushed) return RecordRollback(poll, replaced);
   if (replaced) return;
   if (!poll.before.stop.shut_down_as_primary) return RecordIncident("in_place_recovery", poll.label, poll);
   RecordIncident(promoted ? "demotion" : "restart", poll.label, poll);
 }
 
 // WAL that had been flushed is gone: a backup or a snapshot was restored, or the disk did not keep its promise.
-void FailoverHistory::RecordRollback(const Poll& poll) {
+void FailoverHistory::RecordRollback(const Poll& poll, bool is_failover) {
   constexpr long long kMaxBytesSinceStart = 1 << 20;
   const long long position = *poll.member.sql->position;
   wal_.timeline_ends.Saw(tenure_->timeline, {std::max(0LL, position - kMaxBytesSinceStart), position});
   RecordIncident("older_data", poll.label, poll);
   FormerLeader former = FormerLeaderOf(wal_.written, poll.before.writes, poll.member.poll.last);
-  RecordLoss({std::move(former), tenure_->timeline, poll.id.site, false, "older_data", {}}, poll);
+  RecordLoss({std::move(former), tenure_->timeline, poll.id.site, is_failover, "older_data", {}}, poll);
 }
 
 void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader) {

@@ -88,7 +88,7 @@ class FailoverHistory {
   bool ObserveWritable(const Membership& members, const Poll& poll);
   void DetectDemotion(const Poll& poll);
   void DetectRestart(const Poll& poll);
-  void RecordRollback(const Poll& poll);
+  void RecordRollback(const Poll& poll, bool is_failover);
   void RecordFailover(const Poll& poll, const Member* old_leader);
   void RecordTimelineEnd(const Poll& promoted);
   void TrackRival(const Poll& poll);

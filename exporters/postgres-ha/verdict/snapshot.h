@@ -12,7 +12,6 @@
 #include "exporters/postgres-ha/verdict/etcd_facts.h"
 #include "exporters/postgres-ha/verdict/failover_history.h"
 #include "exporters/postgres-ha/verdict/haproxy_facts.h"
-#include "exporters/postgres-ha/verdict/lost_login.h"
 #include "exporters/postgres-ha/verdict/patroni_facts.h"
 #include "exporters/postgres-ha/verdict/routes.h"
 
@@ -95,7 +94,8 @@ struct Diagnosis {
   const Cause* cause;
   std::string who = {};  // As in Found.
   // A string is an error message. It may quote a server, so it never becomes a label.
-  std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool, MissingData> detail = {};
+  std::variant<std::string, ExpectedLoss, Since, Lag, StandingQueue, PoolerLook::Pool, MissingData, LostDatabase>
+      detail = {};
   const Cause* judged_as = nullptr;  // As in Found.
 
   Found ToFound() const { return {cause, who, judged_as}; }  // Only the page can put the detail into words.
@@ -135,8 +135,8 @@ struct ClusterSnapshot {
   Incidents incidents{kPostgresIncidents};
   std::optional<FailoverHistory::Demotion> demotion = {};
   std::vector<FailoverPhase> failover_phases = {};
-  std::optional<MissingData> missing_data = {};
-  LostLogin::Suspicion lost_login = LostLogin::Suspicion::kNone;
+  DataStatus data = {};
+  bool login_has_worked = false;
   double watched_since_unix_seconds = 0;  // By this process, or by an earlier one whose state it has.
 
   const MemberSnapshot* leader() const;  // The last leader, or null if it is unknown or no longer a member.

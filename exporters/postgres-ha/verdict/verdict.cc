@@ -50,8 +50,8 @@ void DataSet::ConfigureChecks(const DataSetOptions& options) {
     for (auto& route : site.routes)
       if (route.kind == RouteKind::kReadWrite) ports += login_of(site.connection) + ToText({route.host, route.port}) + " ";
   write_port_.Configure(ports);
-  lost_login_.Configure(login_of(options.sites.front().connection));
-  data_.AcceptUntil(options.loss_accepted_unix_seconds);
+  login_.Configure(login_of(options.sites.front().connection));
+  data_.Configure(options);
   if (auto& check = options.application)
     application_.Configure(login_of(check->connection) + (check->writes ? "rw " : "ro ") + check->statement);
 }
@@ -88,6 +88,7 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   const std::string& site = e.member.site;
   if (!site.empty() && !options().Site(site)) return;  // a reload took it away
   if (!watched_since_unix_seconds_) watched_since_unix_seconds_ = now.Unix(e.begin);
+  data_.ApplyAcceptance(now);
   const int members_revision = members_.revision();
   CanaryFacts& canaries = write_checks_.canaries;
   if (auto* sql = std::get_if<SqlLook>(&e.seen)) Observe(e, *sql, now);
@@ -99,7 +100,6 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
     canaries.Step(e.member, *canary, e.begin, e.end, beside_poll);
     logins_.ObserveCanary(e.member, canary->answer, e.end);
     clients_.ObserveLogin(e.member, canary->answer, canary->error, e.end);
-    if (e.member == history_.leader()) lost_login_.ObserveNewSession(canary->answer);
     for (auto& other : members_.OtherNames(e.member)) canaries.HearOfSession(other, e.eye, canary->answer, e.begin);
   }
   // A commit may still have been pending when its member was removed.
@@ -129,6 +129,9 @@ void DataSet::Observe(const Evidence& e, const Now& now) {
   }
   if (auto* name = std::get_if<NameLook>(&e.seen))
     for (auto& removed : members_.ObserveName(*name, {e.begin, e.end})) history_.Forget(removed);
+  for (const FailoverFact& change : postgres().failovers()) data_.ObserveLostWrites(change.unix_seconds, change.loss);
+  const Incident& split_brain = history_.incidents().by_kind().at("split_brain");
+  data_.ObserveLostWrites(split_brain.unix_seconds, split_brain.loss);
   history_.Expire(e.end);
   for (auto& removed : members_.Expire(history_.leader(), e.end)) history_.Forget(removed);
   if (members_.revision() != members_revision) {
@@ -195,7 +198,13 @@ void DataSet::Observe(const Evidence& e, const SqlLook& polled, const Now& now) 
       if (look.activity) unlisted_standby_.Observe(members_, *look.activity, now);
     }
   }
-  if (LabelOf(members_.all(), id) == postgres().last_holder()) lost_login_.ObservePoll(look, now);
+  if (LabelOf(members_.all(), id) == postgres().last_holder()) {
+    if (look.answer == Answer::kAnswered) {
+      login_.Succeeded();
+      released_login_.clear();
+    }
+    data_.ObserveLogin(look, options().Site(id.site)->connection.database, now);
+  }
   history_.IgnoreHeartbeats(id, look.heartbeats);
 }
 
@@ -264,7 +273,8 @@ void DataSet::FinishRound(const Availability::RoundResult& round, Instant end, c
 }
 
 void DataSet::ExplainOutage(Instant end, const Now& now) {
-  const ClusterSnapshot cluster = Snapshot(now);
+  ClusterSnapshot cluster = Snapshot(now);
+  cluster.data = {};  // An earlier loss explains no outage.
   // The servers of a site that boots respond one after the other.
   const bool is_silent = IsSilent(cluster, cluster.leading_site());
   const bool site_returns = std::exchange(site_was_silent_, is_silent) && !is_silent;
@@ -337,8 +347,8 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
   cluster.clients = clients_.Status(now.at);
   if (auto blockage = client_outages_.RestoredBlockage(now); blockage && cluster.state.up == true)
     cluster.clients.blockages.push_back(*std::move(blockage));
-  cluster.missing_data = data_.Missing(now);
-  cluster.lost_login = lost_login_.At(now);
+  cluster.data = data_.Status(now);
+  cluster.login_has_worked = login_.has_worked();
   cluster.watched_since_unix_seconds = watched_since_unix_seconds_.value_or(now.unix_seconds);
   for (auto& [address, backend] : backends_.all()) cluster.backends.push_back(backend);
   cluster.write_port_has_worked = write_port_.has_worked();
@@ -352,16 +362,18 @@ ClusterSnapshot DataSet::Snapshot(const Now& now) const {
 int DataSet::DetailsRevision() const {
   return history_.incidents().revision() + outage_.revision() + members_.identity().revision() + discovered_.revision() +
          expected_.revision() + members_.names().revision() + write_port_.revision() + application_.revision() +
-         data_.revision() + lost_login_.revision() + clients_.revision() + stuck_standbys_.revision() +
+         data_.revision() + login_.revision() + clients_.revision() + stuck_standbys_.revision() +
          unlisted_standby_.revision() + availability_.revision();
 }
 
 JsonObject DataSet::SaveDetails(const Now& now) const {
+  JsonObject login = released_login_;
+  login.emplace_back("verified", login_.Save());
   return {{"system_identifier", members_.identity().Confirmed()}, {"discovered", discovered_.Save(now)},
           {"identifier_has_led", members_.identity().has_led()}, {"names_of_several", members_.names().Save()},
           {"verified_write_port", write_port_.Save()}, {"verified_application", application_.Save()},
           {"leader_timeline", history_.Save()}, {"expected", expected_.Save(now)},
-          {"data", data_.Save()}, {"login", lost_login_.Save()}, {"watched_since", watched_since_unix_seconds_},
+          {"data", data_.Save()}, {"login", login}, {"watched_since", watched_since_unix_seconds_},
           {"blocked_clients", clients_.Save(now.at)}, {"stuck_standbys", stuck_standbys_.Save(now.at)},
           {"unlisted_standby", unlisted_standby_.Save()}, {"is_standby", availability_.is_standby()}};
 }
@@ -373,7 +385,10 @@ void DataSet::RestoreDetails(JsonView file, const Now& now) {
   history_.Restore(file["leader_timeline"]);
   application_.Restore(file["verified_application"]);
   data_.Restore(file["data"], now);
-  lost_login_.Restore(file["login"]);
+  const JsonView login = file["login"];
+  login_.Restore(login["verified"]);
+  released_login_ = {{"locked_out", login["locked_out"].Bool()}, {"stopped", login["stopped"].Bool()},
+                     {"rejected", login["rejected"].Number()}};
   unlisted_standby_.Restore(file["unlisted_standby"]);
   availability_.RestoreIsStandby(file["is_standby"].Bool().value_or(false));
   watched_since_unix_seconds_ = file["watched_since"].Number();

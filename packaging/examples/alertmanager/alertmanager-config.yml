@@ -160,6 +160,7 @@ spec:
     # The failed leader is now a missing standby, and may hold the lost writes.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PostgresDataLost"}
+        - {name: kind, matchType: "!=", value: "size_collapsed"}
       targetMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoFailoverCandidate|PostgresMemberDiverged"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster"]

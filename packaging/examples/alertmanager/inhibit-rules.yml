@@ -85,7 +85,7 @@ inhibit_rules:
     target_matchers: ['alertname="PostgresLagUnknown"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # The failed leader is now a missing standby, and may hold the lost writes.
-  - source_matchers: ['alertname="PostgresDataLost"']
+  - source_matchers: ['alertname="PostgresDataLost"', 'kind!="size_collapsed"']
     target_matchers: ['alertname=~"PostgresNoFailoverCandidate|PostgresMemberDiverged"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   # A diverged member no longer counts as a standby.

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/strings/str_replace.h"
 #include "exporters/postgres-ha/eyes/size_survey.h"
 #include "tests/exporters/postgres-ha/recorded_answers.h"
 #include "tests/exporters/postgres-ha/watched_cluster.h"
@@ -18,17 +19,18 @@ using testing::IsEmpty;
 constexpr double kGigabyte = WatchedCluster::kGigabyte;
 constexpr char kNewCluster[] = "new_cluster PostgresDataLost", kOlder[] = "older_data PostgresDataLost",
                kRunning[] = "upgrade_running ", kEmpty[] = "empty_upgrade PostgresDataLost",
-               kUnproven[] = "upgrade_unverified PostgresNeedsAttention";
+               kUnproven[] = "upgrade_unverified PostgresDataMayBeLost", kRestored[] = "restored PostgresDataMayBeLost",
+               kLostWrites[] = "writes_lost PostgresDataLost";
 
 TEST(NewCluster, AdviceKeepsTheStandbyAndNamesTheAcceptance) {
   WatchedCluster c(true);
   c.Run(20);
   c.Replace(c.Server("8000", 15, 0));
-  c.Run(20);
+  c.Run(50);
   const Report page = c.Page();
   EXPECT_EQ(page.now.runbook, "PostgresDataLost");
   EXPECT_THAT(RowOf(page.now, "Do now"), HasSubstr("may be the last copy"));
-  EXPECT_THAT(RowOf(page.now, "Why"), HasSubstr("accept_data_loss: " + AcceptanceText(kOrigin + 85)));
+  EXPECT_THAT(RowOf(page.now, "Why"), HasSubstr("accept_data_loss: " + AcceptanceTime(kOrigin + 25)));
   EXPECT_THAT(page.events, testing::Contains(testing::Field(&Story::text, HasSubstr("new system identifier"))));
 }
 
@@ -37,14 +39,87 @@ TEST(NewCluster, AcceptanceDoesNotCoverTheNextLoss) {
   c.Run(20);
   c.Replace(c.Server("8000", 15, kGigabyte));
   c.Run(100);
-  EXPECT_THAT(c.Causes(), ElementsAre(kNewCluster));
+  EXPECT_THAT(c.Causes(), ElementsAre(kRestored));
   c.options.loss_accepted_unix_seconds = kOrigin + 85;
   c.set->Configure(c.options);
   c.Run(20);
   EXPECT_THAT(c.Causes(), IsEmpty());
   c.Replace(c.Server("9000", 15, 0));
+  c.Run(50);
+  EXPECT_THAT(c.Causes(), ElementsAre(kNewCluster));
+}
+
+TEST(NewCluster, RestoreWithoutAHigherVersionIsATicketForAnHour) {
+  for (const int version : {14, 15}) {
+    WatchedCluster c;
+    c.Run(20);
+    c.Replace(c.Server("8000", version, 0));
+    for (const int pause_seconds : {40, 45, 160, 170}) {
+      c.Run(pause_seconds);
+      EXPECT_THAT(c.Causes(), ElementsAre(pause_seconds < 100 ? kRunning : kUnproven));
+      c.bytes() += 0.15 * kGigabyte;
+    }
+    c.Run(3590);
+    c.StartExporter();
+    c.Run(5);
+    EXPECT_THAT(c.Causes(), ElementsAre(kRestored));
+    c.Run(10);
+    EXPECT_THAT(c.Causes(), IsEmpty());
+  }
+}
+
+TEST(NewCluster, PagesSoonAlthoughTheApplicationCreatesItsTablesAndWrites) {
+  WatchedCluster c;
+  c.Run(20);
+  c.Replace(c.Server("8000", 15, 0));
+  c.Run(10);
+  c.bytes() = 15e6;
+  for (int second = 0; second < 50; ++second, c.bytes() += 100e3) c.Run(1);
+  EXPECT_THAT(c.Causes(), ElementsAre(kNewCluster));
+}
+
+TEST(NewCluster, MayBeRestoredInStagesAndTooBusyForASurvey) {
+  WatchedCluster c;
+  c.databases()["wiki"] = {.oid = 20'000, .bytes = 2e6};
+  c.Run(20);
+  c.Replace(c.Server("8000", 15, 0));
+  c.leader().size->extent = DataSize::Extent::kInterrupted;
+  c.Run(100);
+  EXPECT_THAT(c.Causes(), ElementsAre(kUnproven));
+  c.leader().size->extent = DataSize::Extent::kAll;
   c.Run(1);
   EXPECT_THAT(c.Causes(), ElementsAre(kNewCluster));
+  c.bytes() = kGigabyte;
+  c.Run(600);
+  EXPECT_THAT(c.Causes(), ElementsAre(kRestored, "size_collapsed PostgresDataMayBeLost"));
+  c.databases()["wiki"] = {.oid = 20'000, .bytes = 2e6};
+  c.Run(1);
+  EXPECT_THAT(c.Causes(), ElementsAre(kRestored));
+}
+
+TEST(NewCluster, MayRepairADatabaseThatTheOldOneHadLost) {
+  WatchedCluster c;
+  c.Run(20);
+  c.bytes() = 0;
+  c.Run(100);
+  c.Replace(c.Server("8000", 15, 0.8 * kGigabyte));
+  c.Run(100);
+  EXPECT_THAT(c.Causes(), ElementsAre(kRestored));
+}
+
+TEST(NewCluster, HasArrivedWithItsRowsWhateverItsSize) {
+  for (const double bytes : {0.0, kGigabyte}) {
+    WatchedCluster c;
+    c.databases()["shop"] = {.bytes = bytes, .tables = 3, .rows = 500};
+    c.Run(20);
+    c.Replace(c.Server("8000", 15, 0));
+    c.databases()["shop"] = {.bytes = 0, .tables = 3, .rows = 10};
+    c.Run(100);
+    EXPECT_THAT(c.Causes(), ElementsAre(kNewCluster));
+    c.databases()["shop"] = {.bytes = bytes / 20, .tables = 3, .rows = 500};
+    c.Run(1);
+    EXPECT_THAT(c.Causes(), ElementsAre(kRestored));
+  }
 }
 
 TEST(NewCluster, EndsWhenTheStandbyWithTheDataTakesOver) {
@@ -93,6 +168,26 @@ TEST(OlderCopy, IsNoFailoverToAStandbyThatLagsALittle) {
     if (!exporter_runs) c.StartExporter();
     c.Run(10);
     EXPECT_EQ(c.set->postgres().holder(), "pg2");
+    EXPECT_THAT(c.Causes(), testing::IsSubsetOf({kLostWrites}));
+  }
+}
+
+TEST(LostWrites, AreACauseForAnHourEvenAcrossARestart) {
+  for (const bool standby_lags : {true, false}) {
+    WatchedCluster c(true);
+    c.Run(30);
+    const long long replayed = *c.servers["pg2"].position;
+    if (standby_lags) c.servers.erase("pg2");
+    if (standby_lags) c.Run(2);
+    c.leader() = Failed(Answer::kRefused);
+    c.servers["pg2"] = Standby(replayed);
+    c.Run(3);
+    c.servers["pg2"] = Primary(replayed, 2);
+    c.Run(3590);
+    c.StartExporter();
+    c.Run(5);
+    EXPECT_EQ(c.Causes().contains(kLostWrites), standby_lags);
+    c.Run(10);
     EXPECT_THAT(c.Causes(), IsEmpty());
   }
 }
@@ -102,55 +197,55 @@ TEST(Upgrade, RestoreThatStallsIsAPageOrATicketUntilItContinues) {
     WatchedCluster c;
     c.Run(20);
     c.Replace(c.Server("8000", 18, ratio * kGigabyte));
-    c.Run(170);
+    c.Run(20);
     EXPECT_THAT(c.Causes(), ElementsAre(kRunning));
     EXPECT_EQ(c.Page().now.grade, Grade::kGood);
-    c.Run(20);
+    c.Run(30);
     EXPECT_THAT(c.Causes(), ElementsAre(cause));
-    c.leader().size->bytes = 0.7 * kGigabyte;
+    c.bytes() = 0.7 * kGigabyte;
     c.Run(1);
     EXPECT_THAT(c.Causes(), IsEmpty());
   }
 }
 
-TEST(Upgrade, IsNeitherAnEmptySchemaNorSomeOfTheDatabases) {
-  for (const DataSize& size : {DataSize{.bytes = 5.4e6, .databases = 4}, DataSize{.bytes = 6.8e6, .databases = 3}}) {
-    WatchedCluster c;
-    c.leader().size->bytes = 6.9e6;
-    c.Run(20);
-    c.Replace(c.Server("8000", 18, 0));
-    c.leader().size = size;
-    c.Run(200);
-    EXPECT_THAT(c.Causes(), ElementsAre(kUnproven));
-  }
+TEST(Upgrade, IsNotAnEmptySchema) {
+  WatchedCluster c;
+  c.bytes() = 6.9e6;
+  c.Run(20);
+  c.Replace(c.Server("8000", 18, 5.4e6));
+  c.Run(200);
+  EXPECT_THAT(c.Causes(), ElementsAre(kUnproven));
+}
+
+TEST(Upgrade, NamesTheDatabaseThatWasLeftBehind) {
+  WatchedCluster c;
+  c.databases()["wiki"] = {.oid = 16384 + 1, .bytes = 5e6};
+  c.Run(20);
+  c.Replace(c.Server("8000", 18, kGigabyte));
+  c.databases()["shop"].oid = 16384 + 1;  // The OIDs of two clusters have nothing to do with each other.
+  c.Run(200);
+  EXPECT_THAT(c.Causes(), ElementsAre("size_collapsed PostgresDataMayBeLost"));
+  EXPECT_THAT(RowOf(c.Page().now, "Why"), HasSubstr("database wiki: no longer exists"));
 }
 
 TEST(Upgrade, IsComparedWithTheSizeFromBeforeAFailedSurvey) {
   WatchedCluster c;
   c.Run(20);
-  c.leader().size = DataSize{.is_complete = false};
+  c.leader().size = DataSize{.extent = DataSize::Extent::kInterrupted};
   c.Run(20);
   c.Replace(c.Server("8000", 18, 0));
   c.Run(200);
   EXPECT_THAT(c.Causes(), ElementsAre(kEmpty));
 }
 
-TEST(Collapse, NeedsLessIfADatabaseIsGone) {
-  WatchedCluster c;
-  c.Run(20);
-  c.leader().size = DataSize{.bytes = 0.05 * kGigabyte, .databases = 3};
-  c.Run(20);
-  EXPECT_THAT(c.Causes(), ElementsAre("size_collapsed PostgresNeedsAttention"));
-}
-
 TEST(Upgrade, WritesOfTheApplicationAreNoRestore) {
   WatchedCluster c;
-  c.leader().size->bytes = 10e6;
+  c.bytes() = 10e6;
   c.Run(20);
   c.Replace(c.Server("8000", 18, 0));
   c.Run(190);
   for (int minute = 0; minute < 40; ++minute) {
-    c.leader().size->bytes += 200e3;
+    c.bytes() += 200e3;
     c.Run(60);
     ASSERT_THAT(c.Causes(), ElementsAre(testing::AnyOf(kEmpty, kUnproven))) << minute;
   }
@@ -159,71 +254,32 @@ TEST(Upgrade, WritesOfTheApplicationAreNoRestore) {
 TEST(Upgrade, WithoutSizesNeedsTheOldTransactionIds) {
   for (const bool is_pg_upgrade : {true, false}) {
     WatchedCluster c;
-    c.leader().size = DataSize{.is_complete = false};
+    c.leader().size = DataSize{.extent = DataSize::Extent::kInterrupted};
     c.Run(20);
     SqlLook upgraded = c.Server("8000", 18, 0);
     upgraded.size = c.leader().size;
     if (is_pg_upgrade) upgraded.next_transaction = c.leader().next_transaction;
     c.Replace(upgraded);
-    c.Run(200);
+    c.Run(910);
     EXPECT_EQ(c.Causes(), is_pg_upgrade ? std::set<std::string>() : std::set<std::string>{kUnproven});
   }
 }
 
-TEST(Collapse, IsATicketUntilTheDataIsBack) {
-  WatchedCluster c;
-  c.Run(20);
-  c.leader().size->bytes = 1e6;
-  c.Run(3 * 3600);
-  c.KillExporter();
-  c.StartExporter();
-  c.Run(5);
-  EXPECT_THAT(c.Causes(), ElementsAre("size_collapsed PostgresNeedsAttention"));
-  c.leader().size->bytes = 0.6 * kGigabyte;
-  c.Run(1);
-  EXPECT_THAT(c.Causes(), IsEmpty());
-}
-
-TEST(Collapse, IsNeitherACleanUpNorAStagingTable) {
-  WatchedCluster c;
-  for (const double bytes : {kGigabyte, 0.05 * kGigabyte, 100 * kGigabyte, 0.05 * kGigabyte}) {
-    c.leader().size->bytes = bytes;
-    c.Run(600);
-    EXPECT_THAT(c.Causes(), IsEmpty()) << bytes;
-  }
-}
-
-SqlLook Rejects(const std::string& error) {
-  SqlLook look = Failed(Answer::kDenied);
-  look.error = error;
-  return look;
-}
-
-TEST(LostLogin, PagesAsLostDataOnlyWithASignThatTheServerWasReplaced) {
-  const std::string unknown = "role \"exporter\" does not exist", password = "password authentication failed";
-  const std::set<std::string> gone = {"role_gone PostgresDataLost"}, maybe = {"denied PostgresNobodyLooking"}, none;
-  const std::tuple<std::string_view, std::string, std::set<std::string>> cases[] = {
-      {"server restarts", password, gone},    {"server restarts", "no pg_hba.conf entry", maybe},
-      {"exporter is stopped", unknown, gone}, {"exporter is stopped", password, maybe},
-      {"session ends", password, none},       {"password changed before", password, none},
-      {"another role", unknown, none}};
-  for (auto& [what, error, expected] : cases) {
-    SCOPED_TRACE(std::string(what) + ": " + error);
+TEST(RejectedLogin, IsNoEvidenceOfALoss) {
+  for (const std::string error : {"password authentication failed", "role \"exporter\" does not exist"}) {
     WatchedCluster c;
     c.Run(20);
-    if (what == "password changed before")
-      Deliver(*c.set, EvidenceOf("canary", {"on-premise", "pg1"}, c.at, 0, CanaryLook{Answer::kDenied}));
-    if (what == "another role") c.options.sites[0].connection.user = "typo";
-    if (what == "exporter is stopped" || what == "another role") c.KillExporter();
-    if (what != "session ends") c.Replace(Rejects(error));
-    c.leader() = Rejects(error);
-    if (!c.set) c.StartExporter();
-    c.Run(90);
-    EXPECT_EQ(c.Causes(), expected);
-    if (expected != gone) continue;
+    c.Replace(Failed(Answer::kDenied));
+    c.leader().error = error;
+    c.Run(200);
+    EXPECT_THAT(c.Causes(), ElementsAre("denied PostgresNobodyLooking"));
     c.StartExporter();
-    c.Run(1);
-    EXPECT_EQ(c.Causes(), expected);
+    c.Run(5);
+    EXPECT_THAT(c.Causes(), ElementsAre("denied PostgresNobodyLooking"));
+    c.options.sites[0].connection.user = "typo";
+    c.StartExporter();
+    c.Run(5);
+    EXPECT_THAT(c.Causes(), IsEmpty());
   }
 }
 
@@ -247,31 +303,43 @@ TEST(SizeSurvey, CountsOnlyWhatExceedsAnEmptyDatabase) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0)));
   std::string first_step;
-  for (int oid = 1; oid <= 10; ++oid) first_step += std::to_string(oid) + (oid == 4 ? "|7000000\n" : "|7150000\n");
+  for (int oid = 1; oid <= 10; ++oid)
+    first_step +=
+        std::to_string(oid) + "|db" + std::to_string(oid) + (oid == 4 ? "|7000000" : "|7150000") + "|NULL|NULL\n";
   EXPECT_FALSE(survey.Record(Recorded(first_step), At(0)));
   EXPECT_THAT(survey.NextStep().back().text, HasSubstr("oid > '10'"));
-  const auto size = survey.Record(Recorded("11|NULL\n12|9262144"), At(1));
-  EXPECT_EQ(size, (DataSize{.bytes = 2e6, .databases = 12}));
-  EXPECT_FALSE(survey.IsDue("a", At(50)));
-  EXPECT_TRUE(survey.IsDue("b", At(50)));
+  const auto size =
+      survey
+          .Record(Recorded("20000|closed|NULL|NULL|NULL\n20001|shop|9262144|3|500\n20002|half copied|100|NULL|NULL"),
+                  At(1))
+          .value();
+  EXPECT_EQ(size.databases.size(), 13U);
+  EXPECT_EQ(size.bytes(), 2e6);
+  EXPECT_EQ(size.databases.at("shop"), (DatabaseSize{.oid = 20001, .bytes = 2e6, .tables = 3, .rows = 500}));
+  EXPECT_TRUE(survey.is_rare());
+  EXPECT_FALSE(survey.IsDue("a", At(35)));
+  EXPECT_TRUE(survey.IsDue("b", At(35)));
 }
 
 TEST(SizeSurvey, IsRepeatedLessOftenWithoutWrites) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|7000000"), At(0)));
-  EXPECT_FALSE(survey.IsDue("a", At(119), 1000));
-  ASSERT_TRUE(survey.IsDue("a", At(120), 1000));
-  ASSERT_TRUE(survey.Record(Recorded("1|7000000"), At(120)));
-  EXPECT_FALSE(survey.IsDue("a", At(149), 2000));
-  EXPECT_TRUE(survey.IsDue("a", At(150), 2000));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(0)));
+  EXPECT_TRUE(survey.IsDue("a", At(15), 1000));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(240)));
+  EXPECT_FALSE(survey.IsDue("a", At(359), 1000));
+  ASSERT_TRUE(survey.IsDue("a", At(360), 1000));
+  ASSERT_TRUE(survey.Record(Recorded("1|a|7000000|NULL|NULL"), At(360)));
+  EXPECT_FALSE(survey.IsDue("a", At(374), 2000));
+  EXPECT_TRUE(survey.IsDue("a", At(375), 2000));
 }
 
 TEST(SizeSurvey, BacksOffWhileItFails) {
   SizeSurvey survey(100ms);
   ASSERT_TRUE(survey.IsDue("a", At(0)));
-  for (const double pause : {60, 120, 240}) {
-    EXPECT_FALSE(survey.Record(absl::DeadlineExceededError("canceled"), At(0)).value().is_complete);
+  for (const double pause : {30, 60, 120}) {
+    EXPECT_EQ(survey.Record(absl::DeadlineExceededError("canceled"), At(0)).value().extent,
+              DataSize::Extent::kInterrupted);
     EXPECT_FALSE(survey.IsDue("a", At(pause - 1)));
     EXPECT_TRUE(survey.IsDue("a", At(pause)));
   }
@@ -286,6 +354,41 @@ TEST(ReleasedState, OpensAndMissesNoData) {
     c.Run(20);
     EXPECT_EQ(c.set->postgres().holder(), "pg1");
     EXPECT_THAT(c.Causes(), IsEmpty());
+  }
+}
+
+// The released file, with the identifier of this cluster and a gigabyte of data.
+std::string StateOfVersion05(const std::string& missing, const std::string& present_identifier) {
+  const std::string present = R"("present":{"member":"pg2","system_identifier":")";
+  return absl::StrReplaceAll(SourceText("tests/released/93d0b4f9/state/postgres-ha/postgres-ha-exporter-orders.json"),
+                             {{present + "7725234091602873338", present + present_identifier},
+                              {"7725234091602873338", "7000"},
+                              {R"("timeline":2)", R"("timeline":1)"},
+                              {R"(bytes":0,)", R"(bytes":1e9,)"},
+                              {R"("bytes":0,"measured")", R"("bytes":0,"measured")"},
+                              {R"("missing":"")", R"("missing":")" + missing + '"'}});
+}
+
+TEST(ReleasedState, KeepsAnOpenLossUntilTheDataIsBack) {
+  const std::tuple<std::string, std::string, int, std::string> cases[] = {
+      {"", "7000", 15, "size_collapsed PostgresDataLost"},
+      {"collapsed", "7000", 15, "size_collapsed PostgresDataLost"},
+      {"new_cluster", "8000", 15, kNewCluster},
+      {"upgrade_empty", "8000", 18, kEmpty},
+      {"upgrade_running", "8000", 18, kEmpty}};
+  for (auto& [missing, identifier, version, cause] : cases) {
+    SCOPED_TRACE(missing);
+    WatchedCluster c;
+    c.state_file = StateOfVersion05(missing, identifier);
+    c.leader() = c.Server(identifier, version, missing.empty() ? 0 : 0.05 * kGigabyte, 500'000'000);
+    for (int start = 0; start < 2; ++start) {
+      c.StartExporter();
+      c.Run(200);
+      EXPECT_THAT(c.Causes(), ElementsAre(cause));
+    }
+    c.bytes() = kGigabyte;
+    c.Run(5);
+    EXPECT_THAT(c.Causes(), testing::IsSubsetOf({kRestored}));
   }
 }
 

@@ -77,16 +77,17 @@ struct Change {
 
 const Change kChanges[] = {
     {"restart", false, [](auto&, auto& old) { return old; }},
-    {"pg_upgrade", false, [](auto& c, auto& old) { return c.Server("8000", 18, old.size->bytes, *old.position); }},
-    {"logical switchover", false, [](auto& c, auto& old) { return c.Server("8000", 18, 0.7 * old.size->bytes); }},
+    {"pg_upgrade", false, [](auto& c, auto& old) { return c.Server("8000", 18, old.size->bytes(), *old.position); }},
+    {"logical switchover", false, [](auto& c, auto& old) { return c.Server("8000", 18, 0.7 * old.size->bytes()); }},
     {"dump and restore", false, [](auto& c, auto&) { return c.Server("8000", 18, 0); }, 30e6},
     {"empty volume", true, [](auto& c, auto&) { return c.Server("8000", 15, 0); }},
     {"empty volume of a new image", true, [](auto& c, auto&) { return c.Server("8000", 18, 0); }},
     {"empty volume of an old image", true, [](auto& c, auto&) { return c.Server("8000", 14, 0); }},
+    {"emptied database", true, [](auto& c, auto& old) { return c.Server("7000", 15, 0, *old.position); }},
     {"older copy", true,
-     [](auto& c, auto& old) { return c.Server("7000", 15, old.size->bytes, *old.position - 100'000); }},
+     [](auto& c, auto& old) { return c.Server("7000", 15, old.size->bytes(), *old.position - 100'000); }},
     {"recovery to an earlier time", true, [](auto& c, auto& old) {
-       SqlLook look = c.Server("7000", 15, old.size->bytes, *old.position - 100'000);
+       SqlLook look = c.Server("7000", 15, old.size->bytes(), *old.position - 100'000);
        look.timeline = 2;
        return look;
      }}};
@@ -102,12 +103,14 @@ TEST(Floors, VanishedDataPagesForGoodAndAnUpgradeDoesNot) {
     c.Replace(change.server(c, c.leader()));
     for (int minute = 1; minute <= 20; ++minute) {
       if (!c.set || random() % 4 == 0) c.StartExporter();
-      c.Run(60);
-      c.leader().size->bytes += change.restored_bytes_per_minute;
+      for (int survey = 0; survey < 4; ++survey) {
+        c.Run(15);
+        c.bytes() += change.restored_bytes_per_minute / 4;
+      }
       const auto causes = c.Causes();
       const bool pages = std::ranges::any_of(causes, [](auto& cause) { return cause.ends_with("PostgresDataLost"); });
       const bool is_quiet = std::ranges::all_of(causes, [](auto& cause) { return cause.ends_with(" "); });
-      ASSERT_TRUE(change.loses_data ? pages || minute < 5 : is_quiet) << "minute " << minute;
+      ASSERT_TRUE(change.loses_data ? pages : is_quiet) << "minute " << minute;
     }
     EXPECT_EQ(c.Causes().empty(), !change.loses_data);
   }

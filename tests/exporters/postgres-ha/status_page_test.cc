@@ -246,7 +246,8 @@ TEST(PostgresReport, FrozenStandbyIsAWarning) {
   EXPECT_EQ(frozen.now.grade, Grade::kWarn);
   EXPECT_EQ(RowOf(frozen.now, "Why"), "No standby is ready to be promoted.");
   EXPECT_THAT(frozen.now.rows,
-              testing::Contains(testing::Pair("Why", "pg2: does not respond in time (see query_timeout).")));
+              testing::Contains(testing::Pair(
+                  "Why", "pg2: does not respond in time (see query_timeout or SENTINEL_QUERY_TIMEOUT).")));
   EXPECT_TRUE(frozen.tables[0].rows[1][1].bad);
 }
 

@@ -23,10 +23,12 @@ struct WatchedCluster {
     look.system_identifier = identifier;
     look.version = major_version * 10000;
     look.next_transaction = 700 + position / 1000;
-    look.size = DataSize{.bytes = bytes, .databases = 4};
+    look.size = DataSize{.databases = {{"postgres", {.oid = 5, .bytes = 0}}, {"shop", {.oid = 16384, .bytes = bytes}}}};
     return look;
   }
   SqlLook& leader() { return servers.at("pg1"); }
+  std::map<std::string, DatabaseSize>& databases() { return leader().size->databases; }
+  double& bytes() { return *databases().at("shop").bytes; }
 
   // Each primary writes 1 kB a second, and a standby follows pg1 while it can.
   void Run(int seconds) {
@@ -52,6 +54,10 @@ struct WatchedCluster {
     server.start_unix_seconds = kOrigin + at;
     leader() = std::move(server);
   }
+  void Accept(double ahead_seconds = 0) {
+    options.loss_accepted_unix_seconds = kOrigin + at + ahead_seconds;
+    set->Configure(options);
+  }
   void KillExporter() { set.reset(); }
   void StartExporter() { ASSERT_TRUE(set.emplace(options).Restore(state_file, NowAt(at)).ok()); }
 
@@ -59,7 +65,7 @@ struct WatchedCluster {
   std::set<std::string> Causes() const {
     std::set<std::string> causes;
     for (auto& found : CausesOf(set->Snapshot(NowAt(at))))
-      if (found.cause->runbook == "PostgresDataLost" || found.cause == &cause::kRoleMayBeGone)
+      if (found.cause->runbook.starts_with("PostgresData") || found.cause == &cause::kLoginLost)
         causes.insert(std::string(found.cause->name) + " " + std::string(found.ToFound().fault().alert));
     return causes;
   }

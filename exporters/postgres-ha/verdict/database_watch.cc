@@ -1,0 +1,180 @@
+#include "exporters/postgres-ha/verdict/database_watch.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+namespace {
+
+// A clean-up leaves more than this.
+constexpr double kCollapsedRatio = 0.02;
+constexpr double kNearlyAllRatio = 0.9;
+// The catalogs blur any smaller size. Less will do where the rows confirm it.
+constexpr double kSmallestBytes = 1 << 20, kSmallestBytesWithRows = 64 << 10;
+// Imports and the databases of tests are gone sooner. The first data of a named database is neither.
+constexpr double kLastingSeconds = 3600, kFirstDataLastingSeconds = 120;
+// Steps down add up for so long.
+constexpr double kUsualSizeHoldsSeconds = 7 * 86400;
+constexpr std::size_t kMaxWatchedDatabases = 1000;  // They must fit into the state file.
+
+bool IsMeasurable(const DatabaseSize& size) {
+  return size.bytes >= (size.rows > 0 ? kSmallestBytesWithRows : kSmallestBytes);
+}
+
+std::optional<double> RatioOf(std::optional<double> present, std::optional<double> usual) {
+  return present && usual > 0 ? std::optional(*present / *usual) : std::nullopt;
+}
+
+bool HasNothing(const std::optional<DatabaseSize>& present, const DatabaseSize& usual) {
+  return !present || (usual.tables > 0 && present->tables == 0);
+}
+
+// VACUUM FULL keeps the rows, and a reset of the statistics keeps the bytes. A loss takes most of both.
+bool HasCollapsed(const DatabaseSize& present, const DatabaseSize& usual) {
+  const double bytes = RatioOf(present.bytes, usual.bytes).value_or(1);
+  const double rows = RatioOf(present.rows, usual.rows).value_or(bytes);
+  return std::min(bytes, rows) < kCollapsedRatio && !IsBack(std::max(bytes, rows), 1);
+}
+
+// Empty tables may take much of the size of a small database, so the rows decide where they are known.
+bool IsRepaired(const DatabaseSize& present, const DatabaseSize& usual) {
+  const auto bytes = IsMeasurable(usual) ? RatioOf(present.bytes, usual.bytes) : std::nullopt;
+  const auto rows = RatioOf(present.rows, usual.rows);
+  return rows ? IsBack(*rows, 1) || bytes >= kNearlyAllRatio : IsBack(bytes.value_or(1), 1);
+}
+
+}  // namespace
+
+void DatabaseWatch::Configure(const DataSetOptions& options) {
+  named_ = {options.table_databases.begin(), options.table_databases.end()};
+  for (const SiteOptions& site : options.sites) named_.insert(site.connection.database);
+  if (options.application) named_.insert(options.application->connection.database);
+}
+
+// Most users connect to `postgres` only because it is always there, unless it has their data.
+bool DatabaseWatch::IsNamed(const std::string& name) const {
+  if (name != "postgres" || !named_.contains(name)) return named_.contains(name);
+  const auto largest = std::ranges::max_element(histories_, {}, [](auto& item) { return item.second.usual.bytes; });
+  return largest != histories_.end() && largest->first == name && largest->second.usual.bytes >= kSmallestBytes;
+}
+
+void DatabaseWatch::Observe(const DataSize& size, double now) {
+  const auto before = histories_;
+  const bool is_complete = size.extent == DataSize::Extent::kAll;
+  if (is_complete) FollowRenames(size);
+  AddNewDatabases(size, now);
+  has_surveyed_ |= is_complete;
+
+  double lost_bytes = 0;
+  for (auto& [name, history] : histories_) {
+    const auto found = size.databases.find(name);
+    const bool is_listed = found != size.databases.end();
+    if (is_listed ? !found->second.bytes : !is_complete) continue;
+    history.present = is_listed ? std::optional(found->second) : std::nullopt;
+    if (name.empty()) history.present = DatabaseSize{.bytes = size.bytes()};
+    Judge(name, history, now);
+    if (history.lost_since) lost_bytes += history.usual.bytes.value_or(0);
+  }
+  const bool is_nearly_all = is_complete && lost_bytes > kNearlyAllRatio * (lost_bytes + size.bytes());
+  const bool is_half_back = is_complete && size.bytes() >= lost_bytes;
+  for (auto& [name, history] : histories_)
+    history.was_nearly_all = history.lost_since && !is_half_back && (history.was_nearly_all || is_nearly_all);
+  std::erase_if(histories_, [&](auto& item) {
+    const auto& [name, history] = item;
+    return is_complete && !history.lost_since && !size.databases.contains(name);
+  });
+  if (histories_ != before) ++revision_;
+}
+
+// Clients need a named database under its name.
+void DatabaseWatch::FollowRenames(const DataSize& size) {
+  std::map<long long, std::string> vanished;
+  for (auto& [name, history] : histories_)
+    if (history.present && !history.lost_since && !size.databases.contains(name) && !IsNamed(name))
+      vanished[history.present->oid] = name;
+  for (auto& [name, database] : size.databases)
+    if (const auto former = vanished.extract(database.oid))
+      histories_.try_emplace(name, histories_.extract(former.mapped()).mapped());
+}
+
+void DatabaseWatch::AddNewDatabases(const DataSize& size, double now) {
+  for (auto& [name, database] : size.databases) {
+    const bool has_data = database.bytes >= kSmallestBytes && histories_.size() < kMaxWatchedDatabases;
+    if (!has_data && !named_.contains(name)) continue;
+    const DatabaseSize usual = has_surveyed_ && !IsNamed(name) ? DatabaseSize() : database;
+    histories_.try_emplace(name, History{.usual = usual, .usual_since = now, .lowest = database, .lowest_since = now});
+  }
+}
+
+void DatabaseWatch::Judge(const std::string& name, History& history, double now) const {
+  DatabaseSize& usual = history.usual;
+  const bool is_named = IsNamed(name);
+  const bool had_data = is_named ? IsMeasurable(usual) : usual.bytes >= kSmallestBytes;
+  const bool has_nothing = HasNothing(history.present, usual);
+  const bool is_gone = has_nothing ? is_named || had_data : had_data && HasCollapsed(*history.present, usual);
+  const bool is_lost =
+      is_gone || (history.lost_since && !has_nothing && !IsRepaired(*history.present, history.latest.value_or(usual)));
+  history.lost_since = is_lost ? std::optional(history.lost_since.value_or(now)) : std::nullopt;
+  if (is_lost || !history.present) return;
+
+  const DatabaseSize& present = *history.present;
+  if (std::pair(present.bytes, present.tables) <= std::pair(history.lowest.bytes, history.lowest.tables))
+    history.lowest = present;
+  if (now - history.lowest_since < (is_named && !had_data ? kFirstDataLastingSeconds : kLastingSeconds)) return;
+  if (history.lowest.bytes >= usual.bytes || now - history.usual_since > kUsualSizeHoldsSeconds) {
+    usual = history.lowest;
+    history.usual_since = now;
+  }
+  usual.tables = history.lowest.tables;
+  history.latest = std::exchange(history.lowest, present);
+  history.lowest_since = now;
+}
+
+void DatabaseWatch::ObserveAbsence(const std::string& name, double now) {
+  const auto found = histories_.find(name);
+  if (found == histories_.end() || !found->second.present) return;
+  found->second.present.reset();
+  Judge(name, found->second, now);
+  ++revision_;
+}
+
+void DatabaseWatch::Accept(const Acceptance& acceptance, double now) {
+  const auto is_accepted = [&](auto& item) {
+    return item.second.lost_since && acceptance.Covers(*item.second.lost_since, now);
+  };
+  if (std::ranges::none_of(histories_, is_accepted)) return;
+  for (auto& item : histories_)
+    if (const auto left = item.second.present; left && is_accepted(item))
+      item.second = {.usual = *left, .usual_since = now, .lowest = *left, .lowest_since = now, .present = left};
+  std::erase_if(histories_, is_accepted);
+  ++revision_;
+}
+
+void DatabaseWatch::ForgetOids() {
+  for (auto& [name, history] : histories_)
+    if (history.present) history.present->oid = 0;
+}
+
+void DatabaseWatch::RetractSince(double noticed) {
+  for (auto& [name, history] : histories_)
+    if (history.lost_since >= noticed) history.lost_since.reset();
+}
+
+void DatabaseWatch::Reset() {
+  histories_.clear();
+  has_surveyed_ = false;
+  ++revision_;
+}
+
+std::vector<LostDatabase> DatabaseWatch::Lost() const {
+  std::vector<LostDatabase> lost;
+  for (auto& [name, history] : histories_)
+    if (history.lost_since)
+      lost.push_back({.name = name,
+                      .since_unix_seconds = *history.lost_since,
+                      .must_last = history.was_nearly_all || IsNamed(name),
+                      .earlier = history.usual,
+                      .present = history.present});
+  std::ranges::stable_sort(lost, std::greater(), [](auto& one) { return std::pair(one.must_last, one.earlier.bytes); });
+  return lost;
+}

@@ -1,0 +1,224 @@
+// Tests the comparison of each database with its own earlier size.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/exporters/postgres-ha/watched_cluster.h"
+#include "tests/support/report.h"
+
+namespace databases_test {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+constexpr char kPage[] = "size_collapsed PostgresDataLost", kTicket[] = "size_collapsed PostgresDataMayBeLost";
+
+// The exporter connects to `shop`, which has a fifth of the data.
+struct Databases : testing::Test, WatchedCluster {
+  using WatchedCluster::Run;
+
+  Databases() {
+    ConnectTo("shop");
+    Shop(20e6, 20'000);
+    databases()["wiki"] = {.oid = 20'000, .bytes = 80e6};
+  }
+  void ConnectTo(const std::string& database) {
+    options.sites[0].connection.database = database;
+    set->Configure(options);
+  }
+  void Shop(double size_bytes, double rows, double tables = 5) {
+    databases()["shop"] = {.oid = 16384, .bytes = size_bytes, .tables = tables, .rows = rows};
+  }
+  // A restarted exporter must come to the same result.
+  std::set<std::string> After(int seconds) {
+    Run(seconds);
+    auto causes = Causes();
+    StartExporter();
+    Run(2);
+    EXPECT_EQ(Causes(), causes);
+    return causes;
+  }
+};
+
+TEST_F(Databases, NamedOnePagesFromTheFirstSurveyUntilHalfIsBack) {
+  Run(1);
+  Shop(3e6, 0, 0);
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+  EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("it has 3.0 MB of data, and had 20.0 MB"));
+  at += 30 * 86400;
+  Shop(11e6, 4000);
+  EXPECT_THAT(After(5), ElementsAre(kPage));
+  Shop(11e6, 10'000);
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, AnotherOneIsATicketUnlessItHadNearlyAllData) {
+  ConnectTo("postgres");
+  Run(1);
+  databases().erase("wiki");
+  EXPECT_THAT(After(1), ElementsAre(kTicket));
+  Shop(5e6, 5000);
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+  databases()["wiki"] = {.oid = 20'001, .bytes = 30e6};
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+  databases()["wiki"].bytes = 40e6;
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, PostgresIsNamedOnlyIfItIsTheLargest) {
+  for (const auto& [size_bytes, cause] : {std::pair(10e6, kTicket), {90e6, kPage}}) {
+    set.emplace(options);
+    ConnectTo("postgres");
+    databases()["postgres"].bytes = size_bytes;
+    Run(1);
+    databases()["postgres"].bytes = 0;
+    EXPECT_THAT(After(1), ElementsAre(cause));
+  }
+}
+
+TEST_F(Databases, StepsDownAddUpForAWeek) {
+  for (const int days : {1, 8}) {
+    set.emplace(options);
+    Shop(20e6, 20'000);
+    Run(1);
+    Shop(2e6, 2000);
+    Run(1);
+    at += days * 86400;
+    EXPECT_THAT(After(5), IsEmpty());
+    Shop(0.2e6, 200);
+    EXPECT_EQ(After(1).contains(kPage), days == 1);
+  }
+}
+
+TEST_F(Databases, VacuumFullResetStatisticsAndImportsAreQuiet) {
+  Run(1);
+  for (const auto& [size_bytes, rows] : {std::pair(0.1e6, 2e4), {20e6, 0}, {20e9, 2e7}, {20e6, 2e4}, {1e6, 1e3}}) {
+    Shop(size_bytes, rows);
+    EXPECT_THAT(After(600), IsEmpty()) << size_bytes;
+  }
+}
+
+TEST_F(Databases, NewOneCountsOnceItHasLastedAnHour) {
+  Run(1);
+  for (const int seconds : {3000, 3000, 3700}) {
+    databases()["tests"] = {.oid = 30'000, .bytes = 50e6};
+    Run(1);
+    at += seconds;
+    Run(5);
+    databases().erase("tests");
+    EXPECT_EQ(After(1).contains(kTicket), seconds > 3600);
+  }
+}
+
+TEST_F(Databases, FirstDataOfTheNamedOneCountsWithinMinutes) {
+  Shop(0, 0, 0);
+  Run(10);
+  Shop(0.5e6, 3000);
+  Run(240);
+  Shop(0, 0);
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+}
+
+TEST_F(Databases, ScratchTableInAnEmptyNamedOneIsQuiet) {
+  Shop(0, 0, 0);
+  Run(100);
+  Shop(0, 5, 1);
+  Run(100);
+  Shop(0, 0, 0);
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, BackupFromAfterACleanUpRepairsALoss) {
+  Run(1);
+  Shop(6e6, 6000);
+  at += 86400;
+  Run(5);
+  Shop(0, 0);
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+  Shop(6e6, 6000);
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, EmptiedOneMayBeRenamedBeforeItIsRestored) {
+  Run(1);
+  databases()["wiki"].bytes = 0;
+  Run(1);
+  databases()["broken"] = databases().extract("wiki").mapped();
+  EXPECT_THAT(After(1), ElementsAre(kTicket));
+  databases()["wiki"] = {.oid = 20'001, .bytes = 80e6};
+  EXPECT_THAT(After(1), IsEmpty());
+}
+
+TEST_F(Databases, RenamedOneKeepsItsSize) {
+  Run(1);
+  databases()["pages"] = databases().extract("wiki").mapped();
+  EXPECT_THAT(After(1), IsEmpty());
+  databases().erase("pages");
+  EXPECT_THAT(After(1), ElementsAre(kTicket));
+}
+
+TEST_F(Databases, WhatWasNotMeasuredIsNotLost) {
+  Run(1);
+  databases()["wiki"].bytes.reset();
+  EXPECT_THAT(After(1), IsEmpty());
+  databases().erase("wiki");
+  for (const auto extent : {DataSize::Extent::kInterrupted, DataSize::Extent::kOwnDatabase}) {
+    leader().size->extent = extent;
+    EXPECT_THAT(After(1), IsEmpty());
+  }
+  Shop(0, 0);
+  EXPECT_THAT(After(1), ElementsAre(kPage));
+}
+
+TEST_F(Databases, OwnOneThatIsDroppedIsTheOnlyCause) {
+  Run(1);
+  SqlLook server = std::exchange(leader(), Failed(Answer::kDenied));
+  leader().lacks_database = true;
+  EXPECT_THAT(After(46), ElementsAre(kPage));
+  EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("database shop: no longer exists"));
+  Accept();
+  ConnectTo("postgres");
+  server.size->databases.erase("shop");
+  leader() = server;
+  EXPECT_THAT(After(5), IsEmpty());
+}
+
+TEST_F(Databases, MisspeltOneIsNoLoss) {
+  Run(1);
+  ConnectTo("shpo");
+  leader() = Failed(Answer::kDenied);
+  leader().lacks_database = true;
+  EXPECT_THAT(After(100), IsEmpty());
+}
+
+TEST_F(Databases, AcceptanceCoversNoLaterLoss) {
+  Run(1);
+  Shop(0.3e6, 300);
+  Run(1);
+  Accept(60);
+  EXPECT_THAT(After(1), IsEmpty());
+  Shop(0, 0);
+  EXPECT_THAT(After(100), ElementsAre(kPage));
+}
+
+TEST_F(Databases, AcceptanceInAdvanceIsReportedAndSwitchesNothingOff) {
+  constexpr char kAhead[] = "acceptance_ahead PostgresNeedsAttention";
+  Accept(300);
+  EXPECT_THAT(After(1), ElementsAre(kAhead));
+  Shop(0, 0);
+  EXPECT_THAT(After(1), ElementsAre(kAhead, kPage));
+  EXPECT_THAT(After(400), ElementsAre(kPage));
+}
+
+TEST_F(Databases, ThousandsFitIntoTheStateFileAndOneSummary) {
+  const DataSize few = *leader().size;
+  for (int number = 0; number < 3000; ++number)
+    databases()[std::string(58, 'x') + std::to_string(number)] = {.oid = 30'000 + number, .bytes = 1e12};
+  Run(1);
+  leader().size = few;
+  Run(1);
+  EXPECT_LT(state_file.size(), 500'000U);
+  EXPECT_EQ(CausesOf(set->Snapshot(NowAt(at))).size(), 4U);
+}
+
+}  // namespace databases_test

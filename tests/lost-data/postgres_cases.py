@@ -1,0 +1,218 @@
+"""PostgreSQL with a drop-in. The application and the exporter share a role without privileges."""
+import glob
+import json
+import pathlib
+import re
+
+from rig.postgres import PASSWORD, Postgres
+from rig.waiting import until
+from table import ANY_TIME, Store, Table
+from trial import Trial
+
+PAGE, TICKET = "PostgresDataLost", "PostgresDataMayBeLost"
+SCRAM = ("local all all trust", "host all all all scram-sha-256", "local replication all trust")
+ROWS = 8000  # A thousand take a megabyte.
+
+
+def table(name: str, rows: int) -> str:
+    return f"create table {name} as select n, repeat(md5(n::text), 30) from generate_series(1, {rows}) n"
+
+
+class Shop(Store):
+    """The database `shop` has 80 % of the data, and `wiki` the rest."""
+    PAGE, TICKET, OBSERVATION = PAGE, "PostgresNeedsAttention", "database shop: has lost all its tables"
+
+    def __init__(self, trial: Trial, *statements: str, named: str = "shop", rows: int = ROWS, wiki_rows: int = ROWS // 4) -> None:
+        super().__init__(trial)
+        self.rows = rows
+        self.host = trial.machine("db", "postgres")
+        self.server = Postgres(self.host, hba=SCRAM)
+        self.create("wiki", table("pages", wiki_rows))
+        self.create("shop", table("orders", rows), *statements)
+        self.shell("pg_dump -Fc -f nightly.dump shop")
+        trial.watch(None, [f"DATA_SOURCE_NAME=postgresql://app:{PASSWORD}@{self.server.address}/{named}?sslmode=disable"])
+        until("the first measurement", lambda: self.measured_bytes() is not None)
+
+    def measured_bytes(self) -> float:
+        (path,) = glob.glob(self.trial.exporter.host.path(self.trial.exporter.service + "/*.json"))
+        size = json.loads(pathlib.Path(path).read_text())["data"]["present"]["size"]
+        assert size["complete"]
+        return size["bytes"]
+
+    def create(self, database: str, *statements: str) -> None:
+        self.server.sql(f"create database {database} owner app")
+        self.server.sql("select", *statements, dbname=database, user="app")
+
+    def sql(self, *statements: str) -> list[tuple]:
+        return self.server.sql(*statements, dbname="shop", user="app")
+
+    def shell(self, script: str) -> None:
+        self.host.run("PGHOST=" + self.host.path("data"), "PGUSER=postgres", "bash", "-ec", script)
+
+    def follow(self, heading: str, dump: str = "nightly.dump") -> None:
+        """Runs the commands under this heading of the runbook's procedure."""
+        assert "recover-database.md" in self.trial.runbook(PAGE), "the runbook has no step that recovers a database"
+        section = self.trial.runbook("procedures/recover-database").split("## " + heading)[1].split("\n## ")[0]
+        words = {"DATABASE": "shop", "OWNER": "app", "DUMP": dump, "COPY": self.host.path("previous"),
+                 "/usr/lib/postgresql/VERSION/bin": self.server.programs}
+        self.shell(re.sub("|".join(words), lambda word: words[word[0]], "\n".join(re.findall(r"(?m)^ {4,}(.+)", section))))
+
+    def start_empty(self) -> None:
+        self.host.stop("postgres")
+        self.host.run("mv", "data", "previous")
+        self.server = Postgres(self.host, hba=SCRAM)
+
+    def mount(self, volume: str) -> None:
+        self.host.stop("postgres")
+        self.shell(f"mv data beside-{volume}; mv {volume} data")
+        self.server.start()
+
+    def lose(self) -> None:
+        self.sql("drop schema public cascade", "create schema public")
+
+    def do_routine_work(self) -> None:
+        self.sql("delete from orders where n % 10 > 0", "vacuum full orders")
+
+    def repair(self, dump: str = "nightly.dump") -> None:
+        self.follow("Restore a dump", dump)
+        assert self.sql("select count(*) from orders") == [(self.rows,)]
+
+    def accept(self) -> None:
+        self.trial.set_variable(self.trial.advice(f"{self.ACCEPTANCE}={ANY_TIME}"))
+
+    def check_usual_series(self) -> None:
+        assert self.trial.exporter.scrape().get("pg_up") == 1
+
+
+TABLE = Table("postgres-ha", "postgres", Shop)
+
+
+@TABLE.add
+def named_database_dropped(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.server.sql("drop database shop with (force)")
+    trial.expect_page(PAGE, "database shop: no longer exists")
+    trial.expect_lasting(PAGE, 120)  # PostgresNobodyLooking would have notified by then.
+    shop.repair()
+    trial.expect_end()
+
+
+@TABLE.add
+def other_database_dropped(trial: Trial) -> None:
+    shop = Shop(trial, named="postgres")
+    shop.server.sql("drop database shop")
+    trial.expect_ticket(TICKET, "database shop: no longer exists")
+    shop.accept()
+    trial.expect_end()
+
+
+@TABLE.add
+def only_database_emptied(trial: Trial) -> None:
+    Shop(trial, named="postgres", wiki_rows=0).lose()
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def small_database_emptied(trial: Trial) -> None:
+    shop = Shop(trial, rows=20)
+    shop.lose()
+    trial.expect_page(PAGE, shop.OBSERVATION)
+    shop.repair()
+    trial.expect_end()
+
+
+@TABLE.add
+def many_tables_truncated(trial: Trial) -> None:
+    names = [f"t{number}" for number in range(150)]
+    shop = Shop(trial, *(f"{table(name, 20)}; alter table {name} add primary key (n)" for name in names), rows=20)
+    shop.sql("truncate " + ", ".join(names))
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def two_steps(trial: Trial) -> None:
+    shop = Shop(trial, table("users", 800), table("settings", 80))
+    shop.sql("drop table orders")
+    trial.expect_quiet(45)
+    shop.sql("drop table users")
+    trial.expect_page(PAGE, "database shop: has lost nearly all of its data")
+
+
+@TABLE.add
+def hundredfold_bloat_vacuumed(trial: Trial) -> None:
+    Shop(trial, "update orders set n = n;" * 99, rows=100).sql("vacuum full orders")
+    trial.expect_quiet()
+
+
+@TABLE.add
+def tests_and_partitions_come_and_go(trial: Trial) -> None:
+    def day(number: int) -> str:
+        return f"{table(f'day{number}', 3000)}; alter table days attach partition day{number} for values in ({number})".replace(
+            "select n,", f"select {number} as n,")
+
+    shop = Shop(trial, "create table days (n int, repeat text) partition by list (n)", day(0), day(1), rows=1)
+    for number in range(3):
+        shop.create("tests", table("fixtures", 10000))
+        shop.sql(f"drop table day{number}")
+        trial.expect_quiet(35)
+        shop.server.sql("drop database tests")
+        shop.sql(day(number + 2))
+        trial.expect_quiet(35)
+
+
+@TABLE.add
+def restored_into_new_cluster(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.shell("pg_dump -C shop >all.sql; pg_dump -C wiki >>all.sql")
+    shop.start_empty()
+    trial.tolerate(25)  # The operator takes a moment.
+    shop.shell("psql -v ON_ERROR_STOP=1 -f all.sql")
+    trial.expect_ticket(TICKET, "may come from an old dump")
+    trial.expect_lasting(TICKET, 60)
+    shop.accept()
+    trial.expect_end()
+
+
+@TABLE.add
+def wrong_volume(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.start_empty()
+    shop.create("shop", table("orders", 0))
+    trial.expect_page(PAGE, "new system identifier")
+    shop.mount("previous")
+    trial.expect_end()
+
+
+@TABLE.add
+def recovered_from_saved_directory(trial: Trial) -> None:
+    shop = Shop(trial, wiki_rows=0)
+    shop.start_empty()
+    shop.shell("mv previous/*.conf .; touch previous/standby.signal")  # So it is like the copy of a standby on Debian.
+    trial.expect_page(PAGE, "database shop: no longer exists")
+    shop.follow("Dump a saved data directory")
+    shop.repair("saved.dump")
+    trial.expect_ticket(TICKET, "may come from an old dump")
+    assert trial.alerts() == {TICKET}
+
+
+@TABLE.add
+def older_copy(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.shell("pg_basebackup --no-sync --checkpoint=fast -D copy")
+    before = shop.measured_bytes()
+    shop.sql(table("later", ROWS))
+    until("the exporter has seen the writes", lambda: shop.measured_bytes() > before + 7e6)
+    shop.mount("copy")
+    trial.expect_page(PAGE, "older data")
+    shop.accept()
+    trial.expect_end()
+
+
+@TABLE.add
+def password_changed(trial: Trial) -> None:
+    shop = Shop(trial)
+    shop.server.sql("alter role app password 'new'")
+    shop.host.stop("postgres")
+    until("the exporter sees the server down", lambda: trial.exporter.scrape().get("ha_open_outage_seconds") > 2)
+    shop.server.start()
+    trial.expect_page("PostgresNobodyLooking", "its password or rights have changed", seconds=300)
