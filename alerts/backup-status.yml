@@ -23,7 +23,7 @@ groups:
 
       - alert: BackupFailed
         expr: "(backup:last_run_success and present_over_time(backup:last_run_success[89s])) == 0"
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -42,10 +42,42 @@ groups:
             $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
             .Labels.is }}{{ end }}
           description: >-
-            The last run ended with an error, was killed, or left a file that would not restore. Older backups may be good.
-            The exporter's status page shows the reason, and what to do.
+            The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may be
+            good. The exporter's status page shows the reason, and what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # It does not wait, because the next rotation may delete the last full backup.
+      - alert: BackupDataMayBeLost
+        expr: >-
+          label_replace(
+            group by (namespace, env, environment, team, scope) (
+              ha_cause_level_info{cause_alert="BackupDataMayBeLost",exported_service=""}
+              and present_over_time(ha_cause_level_info[89s])
+            ),
+            "backup", "$1", "scope", "(.+)"
+          )
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          component: backup
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: data may be lost{{ range printf "group by (who, is)
+            (ha_cause_info{service='backup',scope=%q,cause=~'shrunk',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is
+            intended, the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupDataMayBeLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
@@ -843,6 +875,16 @@ groups:
             label_join(
               ha_active{exported_service!="",exported_service=~"backup"}
               and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_cause_info
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_cause_info{exported_service!="",exported_service=~"backup"}
+              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -1,5 +1,5 @@
 """The rules of alerts/backup-status.yml."""
-from common import (certificate_expiring, exporter_faults, freshness, labels_renamed, name_conflict, no_exporter)
+from common import (causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed, name_conflict, no_exporter)
 from floors import needs_attention
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
@@ -32,7 +32,7 @@ RULES: list[Rule] = [
               )
             )"""),
     alert(
-        "BackupFailed", P1,
+        "BackupFailed", P1, keep="1m",
         when="the last backup failed, or has less than a tenth of its usual size",
         expr="backup:last_run_success == 0",
         summary="""
@@ -44,8 +44,18 @@ RULES: list[Rule] = [
             (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed'})" $labels.backup
             | query | sortByLabel "is" }}; {{ .Labels.is }}{{ end }}""",
         description="""
-            The last run ended with an error, was killed, or left a file that would not restore. Older backups may
+            The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may
             be good. The exporter's status page shows the reason, and what to do.""",
+        dashboard=OVERVIEW),
+
+    alert(
+        "BackupDataMayBeLost", P2, keep="1m",
+        why="It does not wait, because the next rotation may delete the last full backup.",
+        expr=f'label_replace({declared("BackupDataMayBeLost")}, "backup", "$1", "scope", "(.+)")',
+        summary="{{ $labels.scope }}: data may be lost" + causes("backup", only="shrunk"),
+        description="""
+            Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is intended,
+            the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.""",
         dashboard=OVERVIEW),
 
     define("backup:first_overdue_seconds", """

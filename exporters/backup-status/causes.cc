@@ -4,7 +4,9 @@ namespace cause {
 
 const Cause kRunFailed{"run_failed", "the last run failed", "", "BackupFailed", FaultLevel::kDanger};
 const Cause kTooSmall{"too_small", "the last backup is too small", "", "BackupFailed", FaultLevel::kDanger};
-const Cause kShrunk{"shrunk", "the last backup has shrunk", "", "BackupNeedsAttention", FaultLevel::kDefect};
+const Cause kShrunk{"shrunk", "the last backup has shrunk", "", "BackupDataMayBeLost", FaultLevel::kDefect};
+const Cause kAcceptanceAhead{"acceptance_ahead", "accept_sizes_until lies in the future, so it accepts nothing", "",
+                             "BackupNeedsAttention", FaultLevel::kDefect};
 const Cause kDamagedFile{"damaged_file", "a file beside the dump is cut off or corrupt", "", "BackupNeedsAttention",
                          FaultLevel::kDefect};
 const Cause kNoValidBackup{"no_valid_backup", "no place has a valid backup", "", "BackupNoneLeft", FaultLevel::kDanger};

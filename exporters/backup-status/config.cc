@@ -61,7 +61,7 @@ FilesOptions ReadFiles(Fields fields, const Schedule& schedule) {
   f.min_ratio = fields.Number("min_ratio", 0.5, 0, 1);
   // Without `names`, the folder may hold unrelated files of any size.
   f.compares_only_dumps = !fields.Has("names") && !fields.Has("min_ratio");
-  f.settle = fields.Time("settle", 5min, 0s, 24h);
+  f.settle = fields.Time("settle", kDefaultSettle, 0s, 24h);
   f.max_data_age = fields.Time("max_data_age", 0s, 1s, kYears);
   for (const std::string& pattern : fields.Strings("retired"))
     f.retired.push_back(
@@ -124,6 +124,7 @@ PlaceOptions ReadPlace(Fields& fields, const BackupOptions& backup) {
   p.target_site = fields.String("target_site");
   p.source = ReadSource(fields, !is_primary && backup.files.contents != Contents::kUnread);
   p.interval = fields.Time("interval", p.source.s3 ? 5min : 1min, 1s, 24h);
+  p.may_poll_sooner = is_primary && !p.source.s3 && !fields.Has("interval");
   p.max_lag = fields.Time("max_lag", 6h, 1s, kYears);
   p.retention = fields.Time("retention", backup.retention, 1min, kYears);
   p.machine = ReadHost(fields, "machine", fields.String("machine"));

@@ -15,6 +15,7 @@
 // The configuration: which backups should exist, when they are made, and where they are kept.
 
 inline constexpr std::size_t kMaxPlaces = 8;
+inline constexpr Duration kDefaultSettle = std::chrono::minutes(5);
 
 enum class Contents {
   kAuto,      // A file that begins as a PostgreSQL dump must also end as one.
@@ -66,10 +67,11 @@ struct PlaceOptions {
   std::string name;  // The label `place`.
   std::string target_site;
   SourceOptions source;
-  Duration interval{};    // Between two polls.
-  Duration max_lag{};     // How soon after a backup its copy must be here.
-  Duration retention{};   // Older backups need no copy here.
-  std::string machine{};  // That holds a folder. Empty if it is unknown.
+  Duration interval{};           // Between two polls.
+  Duration max_lag{};            // How soon after a backup its copy must be here.
+  Duration retention{};          // Older backups need no copy here.
+  std::string machine{};         // That holds a folder. Empty if it is unknown.
+  bool may_poll_sooner = false;  // It is the primary folder, and `interval` is the default.
 };
 
 struct WalOptions {

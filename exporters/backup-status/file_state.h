@@ -64,5 +64,7 @@ struct Finding {
   std::optional<double> standby_checkpoint_at{};
   bool has_wasted_download = false;  // It proved unreadable only after much of it was downloaded.
   std::string damage{};              // Of a valid archive: another file in it that is damaged, and how.
+  // Of a valid dump or archive: its contents without any compression, and without the schema.
+  std::optional<std::int64_t> data_bytes{};
   bool operator==(const Finding&) const = default;
 };

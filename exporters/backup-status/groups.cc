@@ -47,7 +47,7 @@ std::vector<Target> TargetsOf(const std::shared_ptr<BackupBoard>& board, const R
     const bool is_read = &place == &backup.places.front() && backup.files.contents != Contents::kUnread;
     AddTarget(targets, kPlaceTarget, backup.name + " " + place.name, kListAtMost)
         .Make<PlaceEye>(board, place.name, place.source, backup.files.names, place.interval,
-                        is_read ? backup.access_advice : "");
+                        is_read ? backup.access_advice : "", place.may_poll_sooner);
   }
   if (backup.wal) AddTarget(targets, kWalTarget, backup.name, kListAtMost).Make<WalEye>(board, *backup.wal);
   if (backup.pgbackrest)

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "exporters/backup-status/file_state.h"
 #include "exporters/backup-status/listing.h"
+#include "exporters/backup-status/shrink.h"
 
 // The output of `pgbackrest --stanza=NAME --output=json info`. It reports "ok" even with a gap in the archive, so see
 // wal_chain.h too. Times are Unix seconds.
@@ -29,7 +30,7 @@ struct PgbackrestBackup {
   std::optional<std::int64_t> stored_bytes{};  // The size of the files in its own folder.
 
   double database_bytes = 0;  // The size of the cluster, whatever the type of the backup. It is 0 if it is unknown.
-  std::optional<double> usual_bytes{};  // The verdict sets it if the cluster has shrunk.
+  std::optional<Shrink> shrink{};  // The verdict sets it if the cluster has shrunk.
 
   // Whether it counts as a run that succeeded, even if its files could not be verified.
   bool IsPresumedGood() const { return !damaged && !IsBroken(data.state); }

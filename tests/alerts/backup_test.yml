@@ -21,7 +21,7 @@ tests:
           - exp_labels: {backup: a, severity: critical, priority: P1, component: backup, site: all}
             exp_annotations:
               summary: "a: the last backup failed, the newest file is incomplete"
-      - {eval_time: 10m, alertname: BackupFailed}
+      - {eval_time: 8m, alertname: BackupFailed}
 
   - name: "BackupFailed: a run that left no file is told from one that left a broken one"
     interval: 15s
@@ -485,3 +485,23 @@ tests:
       - eval_time: 1448m
         expr: 'count by (backup) (ALERTS{alertname="ServiceNameConflict",alertstate="firing"})'
         exp_samples: [{labels: '{backup="a"}', value: 1}]
+
+  - name: "BackupDataMayBeLost: one ticket at once for two observers, with both sizes; b has another fault; resolves"
+    interval: 15s
+    input_series:
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="shrunk",cause_alert="BackupDataMayBeLost",instance="x"}'
+        values: _x4 1x8 stale
+      - series: 'ha_cause_level_info{service="backup",scope="a",cause="shrunk",cause_alert="BackupDataMayBeLost",instance="y"}'
+        values: _x4 1x8
+      - {series: 'ha_cause_info{service="backup",scope="a",cause="shrunk",is="a backup has shrunk from 9 MB to 2 MB"}', values: _x4 1x8}
+      - {series: 'ha_cause_info{service="backup",scope="a",cause="no_space",is="the next backup will not fit"}', values: 1x30}
+      - {series: 'ha_cause_level_info{service="backup",scope="b",cause="too_small",cause_alert="BackupFailed"}', values: 1x30}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: BackupDataMayBeLost}
+      - eval_time: 1m
+        alertname: BackupDataMayBeLost
+        exp_alerts:
+          - exp_labels: {scope: a, backup: a, severity: warning, priority: P2, component: backup, site: all}
+            exp_annotations:
+              summary: "a: data may be lost; a backup has shrunk from 9 MB to 2 MB"
+      - {eval_time: 7m, alertname: BackupDataMayBeLost}

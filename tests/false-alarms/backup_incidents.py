@@ -13,7 +13,7 @@ DAY_SECONDS = 86400
 LAST_NIGHT = 9
 DUMP = "pg_dump -h db1 -U postgres"
 WRAPPER = "sentinel-backup-run"
-TICKETS = "BackupNeedsAttention BackupDiskRoom BackupPlaceUnreadable"
+TICKETS = "BackupDataMayBeLost BackupNeedsAttention BackupDiskRoom BackupPlaceUnreadable"
 
 
 def fill(server: Postgres, table: str, rows: int) -> None:
@@ -98,7 +98,7 @@ def leave_out_log_table(scene: Scene) -> None:
     store(scene, LAST_NIGHT, DUMP + " --exclude-table-data=events | gzip")
 
 
-@setup(warns="BackupNeedsAttention", cause="shrunk", says="accept_sizes_until")
+@setup(warns="BackupDataMayBeLost", cause="shrunk", says="accept_sizes_until")
 def backup_left_out_table(scene: Scene) -> None:
     """The dump leaves out a log table, and has a fifth of its size."""
     leave_out_log_table(scene)
@@ -203,7 +203,7 @@ def stanza(server: Postgres, **keys: str) -> dict:
             "wal": {"directory": server.host.path("repository/archive/shop"), "interval": "2s"}}
 
 
-@setup(warns="BackupNeedsAttention", cause="shrunk")
+@setup(warns="BackupDataMayBeLost", cause="shrunk")
 def backup_emptied_cluster(scene: Scene) -> None:
     """The largest table is empty, and pgBackRest expires the only good backup."""
     server = start_stanza(scene)

@@ -74,6 +74,8 @@ void ArchiveMembers::NoteStructure() {
 
 void ArchiveMembers::NoteFacts(const Finding& found, Payload payload) {
   if (base_backup_.first_wal.empty() && !found.first_wal.empty()) base_backup_ = found;
+  const bool is_schema = BaseName(name_) == "toc.dat" || (BaseName(name_) == "restore.sql" && !required_parts_.empty());
+  if (!is_schema) data_bytes_ += found.data_bytes.value_or(found.contents_bytes);
   data_time_ = std::max(data_time_, found.data_time);
   // The append-only file of Redis may be much newer than the snapshot beside it.
   const bool is_data = (payload != Payload::kNone && !member_->has_only_globals()) || name_.ends_with(".aof");
@@ -85,6 +87,7 @@ Finding ArchiveMembers::Valid(std::int64_t bytes) const {
   Finding finding = is_base_backup ? base_backup_ : Finding();
   finding.state = FileState::kValid;
   finding.contents_bytes = bytes;
+  finding.data_bytes = data_bytes_;
   if (!is_base_backup && !has_undated_data_) finding.data_time = data_time_;
   // A deeper file belongs to an application, whose users may have uploaded anything.
   if (damaged_ && !is_base_backup && layout_.IsAmongDumps(damaged_->name)) finding.damage = damaged_->finding.damage;

@@ -63,6 +63,7 @@ class ArchiveMembers {
   std::unique_ptr<ContentsCheck> member_;
   std::string text_;  // Of the current member, if it is one that is parsed.
   std::int64_t member_bytes_ = 0;
+  std::int64_t data_bytes_ = 0;  // Of all members.
 
   Payload payload_ = Payload::kNone;
   ArchiveLayout layout_;

@@ -129,7 +129,11 @@ Finding ContentsCheck::Judge() {
   }
   if (decoder_ && !IsCustomDump(head_))
     return {FileState::kNotCheckable, bytes_, {}, "the table of contents of a directory-format dump, without its data"};
-  if (decoder_) return {.state = FileState::kValid, .contents_bytes = bytes_, .data_time = dump_time()};
+  if (decoder_)
+    return {.state = FileState::kValid,
+            .contents_bytes = bytes_,
+            .data_time = dump_time(),
+            .data_bytes = bytes_ - decoder_->schema_bytes()};
   if (tar_) return tar_->Finish();
   if (zip_) return zip_->Finish();
   if (!rdb_) return JudgePlain();
@@ -155,7 +159,9 @@ Finding ContentsCheck::JudgePlain() {
                                 : ""};
     // Only `pg_dump --verbose` writes the time.
     const auto started = LatestTimeOf(LineAfter(dump_.head().substr(0, 1024), "-- Started on "));
-    if (!dump_.has_messages()) return {.state = FileState::kValid, .contents_bytes = bytes_, .data_time = started};
+    if (!dump_.has_messages())
+      return {
+          .state = FileState::kValid, .contents_bytes = bytes_, .data_time = started, .data_bytes = dump_.data_bytes()};
     return {FileState::kCorrupt, bytes_, {}, "program messages are mixed into the SQL"};
   }
   Finding is = KindOf(name_, dump_.head(), wanted_);

@@ -70,6 +70,7 @@ class CustomDump : public Decoder {
   const std::vector<std::string>& parts() const { return parts_; }
   std::string why() const override { return why_; }
   std::optional<double> data_time() const override { return data_time_; }
+  std::int64_t schema_bytes() const override { return static_cast<std::int64_t>(list_bytes_); }
   FileState Add(std::string_view piece, const Out& out) override {
     if (!listed_) {
       held_.append(piece);

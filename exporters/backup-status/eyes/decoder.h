@@ -21,6 +21,8 @@ class Decoder {
   virtual std::string why() const { return ""; }
   // See Finding::data_time.
   virtual std::optional<double> data_time() const { return std::nullopt; }
+  // How much of the output is a dump's table of contents.
+  virtual std::int64_t schema_bytes() const { return 0; }
 };
 
 // Decodes gzip (RFC 1952) with any number of members. Zero padding after the last one, as on tapes, is allowed.

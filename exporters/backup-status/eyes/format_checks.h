@@ -18,6 +18,8 @@ class SqlMessages {
   std::size_t Search(std::string_view text);
   void Finish(std::string_view rest);  // `rest` is the text that Search() did not consume.
   bool found() const { return found_; }
+  // The size of the rows and large objects that it has passed.
+  std::int64_t data_bytes() const { return static_cast<std::int64_t>(data_bytes_); }
 
  private:
   bool SkipRows(std::string_view& text);
@@ -29,7 +31,9 @@ class SqlMessages {
   std::string quote_;                            // What ends the open quote or comment: ', ", $tag$ or */.
   bool in_statement_ = false, is_copy_ = false;  // Whether a statement is open, and whether it is a COPY.
   bool continues_line_ = false;                  // The previous line was too long to keep in one piece.
+  bool is_insert_ = false;
   bool found_ = false;
+  std::size_t data_bytes_ = 0;
 };
 
 // Checks that a plain SQL dump is complete. Only the last lines of pg_dump and pg_dumpall show that, because a dump
@@ -44,6 +48,7 @@ class DumpEnd {
   bool complete() const;  // It has its end, no zero bytes, and only complete statements after the end.
   bool has_only_globals() const { return is_dump_ && !has_database_; }
   bool has_messages() const { return messages_.found(); }
+  std::int64_t data_bytes() const { return messages_.data_bytes(); }
   bool has_hole() const { return has_hole_; }
   bool has_only_zeros() const { return only_zeros_; }
   std::string_view head() const { return head_; }  // The first 64 KiB.

@@ -127,11 +127,13 @@ std::optional<Finding> MissingArchive(const Archives& archives, const std::set<s
 absl::StatusOr<Finding> ReadArchives(const Archives& archives, FileReader& reader, FileSizes& members,
                                      DataDirectory& directory) {
   Finding main{FileState::kValid};
+  std::int64_t data_bytes = 0;
   for (auto& [key, file] : archives) {
     const std::string folder = ClusterArchiveOf(BaseName(file->name))->folder;
     auto add = [&](const std::string& member, std::int64_t bytes, const std::string& text) {
       const std::string name = folder + member;
       members.Add(name, bytes);
+      if (!IsOwnWal(name)) data_bytes += bytes;
       if (IsOwnWal(name)) directory.wal.emplace(BaseName(name), bytes);
       if (name == "backup_label") directory.label = text;
       if (name == "global/pg_control") directory.control = text;
@@ -149,6 +151,7 @@ absl::StatusOr<Finding> ReadArchives(const Archives& archives, FileReader& reade
     }
     if (key.first == "base") main = *found;
   }
+  main.data_bytes = data_bytes;
   members.Sort();
   directory.size_of = [&members](std::string_view path) { return members.Of(path); };
   return main;
@@ -231,7 +234,9 @@ absl::StatusOr<Finding> CheckTarFormat(const StoredData& data, const std::string
     return reader.Check(base->second->name, {*base->second});
   if (const auto missing = MissingArchive(archives, directory.tablespaces)) return *missing;
   auto finding = CheckDirectory(directory, data, top, reader);
-  if (finding.ok() && finding->state == FileState::kValid) finding->etags = main->etags;
+  if (!finding.ok() || finding->state != FileState::kValid) return finding;
+  finding->etags = main->etags;
+  finding->data_bytes = main->data_bytes;
   return finding;
 }
 

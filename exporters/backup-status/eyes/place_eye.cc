@@ -7,13 +7,28 @@
 #include "common/system/network_fault.h"
 #include "common/text/quantity.h"
 
+namespace {
+
+// This leaves the time to report lost data within two minutes.
+constexpr Duration kSmallFolderInterval = std::chrono::seconds(10);
+constexpr int kSmallFolderFiles = 2000;
+
+bool IsCheapToList(const Listing& listing) {
+  std::int64_t files = listing.others;
+  for (const BackupFile& file : listing.files) files += file.data ? file.data->files : file.files;
+  return files <= kSmallFolderFiles;
+}
+
+}  // namespace
+
 PlaceEye::PlaceEye(std::shared_ptr<EyeBoard<BackupEvidence>> board, std::string place, const SourceOptions& where,
-                   const FileNames& names, Duration interval, std::string access_advice)
+                   const FileNames& names, Duration interval, std::string access_advice, bool may_poll_sooner)
     : board_(std::move(board)),
       place_(std::move(place)),
       source_(OpenSource(where, names)),
       is_folder_(!where.s3),
       interval_(interval),
+      may_poll_sooner_(may_poll_sooner),
       access_advice_(std::move(access_advice)) {}
 
 absl::Status PlaceEye::WithAdvice(const absl::Status& status) const {
@@ -55,7 +70,9 @@ Next PlaceEye::Look(const Deadline& deadline) {
   const absl::Status status = listing.ok() ? TryNewest(*listing, deadline) : look.status;
   auto is_pending = [](const BackupFile& file) { return file.data && file.data->is_pending; };
   const bool has_more = listing.ok() && std::any_of(listing->files.begin(), listing->files.end(), is_pending);
+  const Duration interval =
+      may_poll_sooner_ && listing.ok() && IsCheapToList(*listing) ? kSmallFolderInterval : interval_;
   if (listing.ok()) look.listing = std::make_shared<const Listing>(*std::move(listing));
   board_->Post({{"place " + place_, begin, Clock::now()}, std::move(look)});
-  return {status, has_more ? Clock::now() : begin + interval_};
+  return {status, has_more ? Clock::now() : begin + interval};
 }

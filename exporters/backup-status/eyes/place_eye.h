@@ -10,7 +10,7 @@
 class PlaceEye : public Collector {
  public:
   PlaceEye(std::shared_ptr<EyeBoard<BackupEvidence>> board, std::string place, const SourceOptions& where,
-           const FileNames& names, Duration interval, std::string access_advice);
+           const FileNames& names, Duration interval, std::string access_advice, bool may_poll_sooner = false);
   Next Look(const Deadline& deadline) override;
 
  private:
@@ -21,6 +21,7 @@ class PlaceEye : public Collector {
   const std::unique_ptr<Source> source_;
   const bool is_folder_;
   const Duration interval_;
+  const bool may_poll_sooner_;
   const std::string access_advice_;  // Empty if the files of this place are not read.
   std::string readable_;             // The version of the newest file that could be opened.
   bool limit_logged_ = false;

@@ -70,7 +70,8 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
   if (!toc->complete()) return Finding{FileState::kTruncated, dump.bytes};
   Finding found{.state = FileState::kValid,
                 .contents_bytes = static_cast<std::int64_t>(text.size()),
-                .data_time = toc->data_time()};
+                .data_time = toc->data_time(),
+                .data_bytes = 0};
   std::vector<std::string> names = PartsInToc(text);
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto part = parts.end();
@@ -91,6 +92,7 @@ absl::StatusOr<Finding> ReadFolder(const BackupFile& dump, const Parts& parts, F
       return in;
     }
     found.contents_bytes += in.contents_bytes;
+    *found.data_bytes += in.contents_bytes;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) names.push_back(line.substr(line.rfind(' ') + 1));
   }

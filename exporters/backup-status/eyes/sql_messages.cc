@@ -6,6 +6,7 @@ namespace {
 
 constexpr std::size_t kMaxLine = 1 << 20;
 constexpr std::string_view kName = "pg_dump";
+constexpr std::string_view kValues = " VALUES (";
 
 // The words that begin a statement, or may follow a semicolon within one.
 constexpr std::string_view kWords[] = {
@@ -35,8 +36,11 @@ std::string_view WithoutReturn(std::string_view line) {
 
 std::size_t SqlMessages::Search(std::string_view text) {
   const std::size_t all = text.size();
-  while (!found_ && !text.empty()) {
-    if (in_rows_ ? !SkipRows(text) : !SkipLine(text)) break;
+  for (bool more = true; more && !found_ && !text.empty();) {
+    const bool is_row = in_rows_;
+    const std::size_t before = text.size();
+    more = is_row ? SkipRows(text) : SkipLine(text);
+    if (is_row) data_bytes_ += before - text.size();
   }
   return found_ ? all : all - text.size();
 }
@@ -81,6 +85,12 @@ void SqlMessages::Line(std::string_view line) {
     if (line.starts_with("--") || line.starts_with("\\")) return;
     found_ = found_ || !BeginsStatement(line);
     is_copy_ = line.starts_with("COPY ");
+    is_insert_ = line.starts_with("INSERT ");
+    if (const std::size_t values = is_insert_ ? line.find(kValues) : line.npos; values != line.npos)
+      data_bytes_ += line.size() - values - kValues.size();
+    if (line.starts_with("SELECT pg_catalog.lowrite(")) data_bytes_ += line.size() / 2;  // It is hexadecimal.
+  } else if (is_insert_) {
+    data_bytes_ += line.size();
   }
   Lex(line);
   in_rows_ = is_copy_ && quote_.empty() && !in_statement_ && line.ends_with(" FROM stdin;");

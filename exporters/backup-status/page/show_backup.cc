@@ -37,7 +37,7 @@ const MetricTable<BackupSnapshot, 1> kOfSnapshot(
         {"backup_newest_file_bytes", Type::kGauge, "Size of the newest file, or of all files of a physical backup.",
          &BackupSnapshot::newest_bytes},
         {"backup_last_success_timestamp_seconds", Type::kGauge,
-         "When the newest valid backup was complete, even if it has since been deleted.",
+         "When the newest successful run completed its backup, even if that has since been deleted.",
          &BackupSnapshot::last_success_at},
         {"backup_run_active", Type::kGauge, "Whether a run is in progress, according to its report.",
          &BackupSnapshot::running},

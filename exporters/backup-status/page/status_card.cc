@@ -84,15 +84,21 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const 
 }
 
 std::string SizesOf(const FileRecord& file) {
-  return "from " + BytesInWords(file.usual_bytes.value()) + " to " + BytesInWords(static_cast<double>(file.file.bytes));
+  constexpr std::array<const char*, kMeasureCount> kUnits = {"", " unpacked", " of data"};
+  const Shrink& shrink = file.shrink.value();
+  return "from " + BytesInWords(shrink.usual_bytes) + " to " + BytesInWords(shrink.bytes) + kUnits.at(shrink.measure);
 }
 
 // The key accepts all backups of the run, so the text names each that has shrunk, or at least counts it.
 void AddShrunkFiles(const BackupSnapshot& backup, const std::string& already_named, Problem& problem) {
   constexpr std::size_t kMaxNamed = 10;
-  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i)
-    if (const FileRecord& file = backup.shrunk.at(i); file.file.name != already_named)
+  for (std::size_t i = 0; i < std::min(kMaxNamed, backup.shrunk.size()); ++i) {
+    const FileRecord& file = backup.shrunk.at(i);
+    if (file.file.name != already_named)
       problem.rows.emplace_back("Shrunk", file.file.name + ", " + SizesOf(file) + ".");
+    if (const std::string& last = file.shrink.value().last_normal; !last.empty())
+      problem.rows.emplace_back("Last of the usual size", last);
+  }
   if (backup.shrunk.size() > kMaxNamed)
     problem.rows.emplace_back("Shrunk", std::to_string(backup.shrunk.size() - kMaxNamed) + " more.");
 }
@@ -102,8 +108,20 @@ void AddHowToAccept(const BackupSnapshot& backup, Problem& problem) {
   // The start is corrected if the names turn out to be in another time zone, but not beyond the end.
   double until = 0;
   for (const FileRecord& file : backup.shrunk) until = std::max({until, file.file.start, file.file.modified});
-  problem.rows.emplace_back("If the size is intended", "Add `accept_sizes_until: " + Rfc3339Utc(std::ceil(until)) +
-                                                           "` to the entry of this backup, and reload the exporter.");
+  const std::string time = Rfc3339Utc(std::ceil(until));
+  problem.rows.emplace_back(
+      "If the size is intended",
+      "Add `accept_sizes_until: " + time +
+          "` to the entry of this backup, and reload the exporter. Without a file, set SENTINEL_ACCEPT_SIZES_UNTIL=" +
+          time + " and restart it.");
+}
+
+Problem AcceptanceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
+  return {
+      backup.options.name + ": " + std::string(fault.cause->is),
+      "",
+      {{"Do now",
+        "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set."}}};
 }
 
 Problem ShrinkProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
@@ -129,7 +147,7 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const
   Problem problem{"The backup of " + backup.options.name + " failed",
                   "The last run ended " + AgoAt(run.end, now) + ".",
                   {{"Why", reason.empty() ? "Unknown. See the log of the run." : reason}}};
-  AddShrunkFiles(backup, run.file.usual_bytes ? run.file.file.name : "", problem);
+  AddShrunkFiles(backup, run.file.shrink ? run.file.file.name : "", problem);
   AddLastGood(backup, now, problem);
   if (const auto& due = backup.punctuality)
     problem.rows.emplace_back(IsPastDeadline(backup, now) ? "Overdue since" : "Needed by",
@@ -319,6 +337,7 @@ constexpr CauseText kCauseTexts[] = {
     {&cause::kRunFailed, FailedRunProblem},
     {&cause::kTooSmall, FailedRunProblem},
     {&cause::kShrunk, ShrinkProblem},
+    {&cause::kAcceptanceAhead, AcceptanceProblem},
     {&cause::kDamagedFile, DamageProblem},
     {&cause::kNoValidBackup, NoBackupProblem},
     {&cause::kRunOverdue, OverdueProblem},
@@ -395,15 +414,14 @@ ReportCard CardWithoutAlert(const BackupSnapshot& backup, const Now& now) {
 }  // namespace
 
 std::string WordingOf(const BackupSnapshot& backup, const BackupFault& fault) {
-  if (fault.cause == &cause::kShrunk)
-    return "a backup has shrunk " + SizesOf(backup.shrunk.at(0)) + ", and the key accept_sizes_until accepts that";
+  if (fault.cause == &cause::kShrunk) return "a backup has shrunk " + SizesOf(backup.shrunk.at(0));
   if (fault.cause == &cause::kBackupUnchecked && fault.hides_backups) return "no backup has been verified yet";
   if (fault.cause != &cause::kTooSmall) return "";
   return NoteOf(backup.last_run.value().file);
 }
 
 std::string NoteOf(const FileRecord& file) {
-  if (file.state == FileState::kTooSmall && file.usual_bytes) return "it has shrunk " + SizesOf(file);
+  if (file.state == FileState::kTooSmall && file.shrink) return "it has shrunk " + SizesOf(file);
   if (file.state == FileState::kTooSmall)
     return "it has " + BytesInWords(static_cast<double>(file.file.bytes)) + ", which is below files.min_size";
   if (file.kind == FindingKind::kNeedsArchive) return "it contains no WAL, and no WAL archive is configured";

@@ -62,19 +62,22 @@ ReportCard NowCardOf(const std::vector<Summary>& all) {
       for (auto& [heading, remark] : backup->card.rows) card.rows.emplace_back(backup->name(), remark);
     return card;
   }
-  std::vector<std::string> others;
+  Ordered others;
   for (auto* backup : backups)
-    if (backup != backups.at(0) && backup->card.grade != Grade::kGood) others.push_back(backup->name());
+    if (backup != backups.at(0) && backup->card.grade != Grade::kGood) others.push_back(backup);
   ReportCard card = backups.at(0)->card;
   if (others.size() >= kFew) {
     card.lead = card.title + ". " + card.lead;
     card.title =
         std::to_string(others.size() + 1) + " of " + std::to_string(backups.size()) + " backups need attention";
   }
-  if (!others.empty())
-    card.rows.emplace_back("Also", Joined(others) + (others.size() == 1 ? " needs" : " need") + " attention.");
+  for (auto* backup : others) {
+    const ReportCard& other = backup->card;
+    card.rows.emplace_back("Also", other.title + "." + (other.lead.empty() ? "" : " " + other.lead));
+    for (auto& [heading, text] : other.rows) card.rows.emplace_back(backup->name(), heading + ": " + text);
+  }
   for (auto* backup : backups)
-    if (backup != backups.at(0))
+    if (backup->card.grade == Grade::kGood)
       for (const Caveat& caveat : CaveatsOf(backup->snapshot)) card.rows.emplace_back(backup->name(), caveat.text);
   return card;
 }

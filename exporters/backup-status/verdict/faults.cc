@@ -160,6 +160,7 @@ std::vector<BackupFault> FaultsOf(const BackupSnapshot& backup, const Now& now) 
   if (faults.empty() && backup.pgbackrest &&
       std::ranges::any_of(backup.pgbackrest->backups, &PgbackrestBackup::LacksFiles))
     faults.push_back({&cause::kOlderBackupBroken});
+  if (backup.is_acceptance_ahead) faults.push_back({&cause::kAcceptanceAhead});
   return faults;
 }
 

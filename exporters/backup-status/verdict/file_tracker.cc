@@ -9,6 +9,7 @@ namespace {
 constexpr Duration kRetryUnreadable = 10min;
 constexpr int kMaxDoublings = 7;  // Each wasted download doubles that wait, up to 21 hours.
 constexpr Duration kRetryUnfinished = 30s;
+constexpr double kPreviewAfterSeconds = 10;
 constexpr double kMaxClockSkewSeconds = 300;
 
 // A file without an end may still get one, because a pipe continues after its first command has exited. A compressed
@@ -19,6 +20,10 @@ bool MayStillGrow(const BackupFile& file, const Finding& finding) {
          (finding.state == FileState::kIncomplete && is_plain);
 }
 
+bool IsOfActiveRun(const BackupFile& file, const RunReport* run) {
+  return run != nullptr && run->running() && file.modified + 1 >= run->started;
+}
+
 }  // namespace
 
 void FileTracker::Configure(const FilesOptions& options) {
@@ -27,6 +32,12 @@ void FileTracker::Configure(const FilesOptions& options) {
 }
 
 bool FileTracker::Observe(const BackupFile& file, const Finding& finding, const Now& now) {
+  const auto preview = previews_.find(file.name);
+  if (preview != previews_.end() && preview->second.finding.state == FileState::kUnchecked) {
+    preview->second = {file.version, finding, now.at};
+    return false;
+  }
+  previews_.erase(file.name);
   if (finding.state == FileState::kUnreadable || finding.state == FileState::kWriting) {
     const int wasted_before = FailedAttempt(file) != nullptr ? attempts_.at(file.name).wasted_downloads : 0;
     attempts_[file.name] = {file.version, finding, now.at, wasted_before + finding.has_wasted_download};
@@ -41,6 +52,7 @@ bool FileTracker::Observe(const BackupFile& file, const Finding& finding, const 
 }
 
 void FileTracker::ForgetOldAttempts(const Now& now) {
+  std::erase_if(previews_, [&](auto& entry) { return now.at - entry.second.at > 24h; });
   // A retry may have to wait for a large file of another backup. Until then an unreadable file must keep its state.
   std::erase_if(attempts_, [&](auto& entry) {
     const bool is_unreadable = entry.second.finding.state == FileState::kUnreadable;
@@ -55,7 +67,7 @@ bool FileTracker::IsSettled(const BackupFile& file, const Now& now) const {
 }
 
 FileState FileTracker::StateOfUnknown(const BackupFile& file, const RunReport* run, const Now& now) const {
-  if (run != nullptr && run->running() && file.modified + 1 >= run->started) return FileState::kWriting;
+  if (IsOfActiveRun(file, run)) return FileState::kWriting;
   const auto attempt = attempts_.find(file.name);
   const bool was_unfinished = attempt != attempts_.end() && attempt->second.finding.state == FileState::kWriting;
   const Finding* failed = FailedAttempt(file);
@@ -77,6 +89,28 @@ bool FileTracker::IsDue(const BackupFile& file, const RunReport* run, const Now&
   if (state == FileState::kUnreadable)
     return waited > kRetryUnreadable * (1 << std::min(attempt.wasted_downloads, kMaxDoublings));
   return waited >= kRetryUnfinished && IsSettled(file, now) && !(run != nullptr && run->running());
+}
+
+bool FileTracker::MayPreview(const BackupFile& file, const RunReport* run, const Now& now) const {
+  const bool is_quiet = now.unix_seconds - file.modified >= kPreviewAfterSeconds && !IsOfActiveRun(file, run);
+  if (!is_quiet || IsSettled(file, now) || settle_ > kDefaultSettle || file.data) return false;
+  if (known_.Find(file) != nullptr || FailedAttempt(file) != nullptr) return false;
+  const auto preview = previews_.find(file.name);
+  return preview == previews_.end() || preview->second.version != file.version;
+}
+
+// The version is set with the result, so a read that a reload has cancelled is repeated.
+void FileTracker::BeginPreview(const BackupFile& file, const Now& now) {
+  previews_[file.name] = {.version = "", .finding = {}, .at = now.at};
+}
+
+const Finding* FileTracker::Preview(const BackupFile& file, const RunReport* run) const {
+  const auto preview = previews_.find(file.name);
+  if (preview == previews_.end() || preview->second.version != file.version || IsOfActiveRun(file, run)) return nullptr;
+  const Finding& finding = preview->second.finding;
+  const bool is_whole_stream = (finding.state == FileState::kEmpty && file.bytes > 0) ||
+                               (finding.state == FileState::kNotCheckable && finding.contents_bytes > file.bytes);
+  return finding.state == FileState::kValid || is_whole_stream ? &finding : nullptr;
 }
 
 const Finding* FileTracker::FailedAttempt(const BackupFile& file) const {

@@ -24,6 +24,12 @@ class FileTracker {
   // The last read of this version of the file, if it failed or found the file unfinished.
   const Finding* FailedAttempt(const BackupFile& file) const;
 
+  // Lost data must be reported sooner than a file settles. A preview is an early read, which counts if the file's own
+  // format shows that it is complete. The regular read replaces it, because a checksum file may still follow.
+  bool MayPreview(const BackupFile& file, const RunReport* run, const Now& now) const;
+  void BeginPreview(const BackupFile& file, const Now& now);
+  const Finding* Preview(const BackupFile& file, const RunReport* run) const;
+
   const KnownFiles& known() const { return known_; }
   KnownFiles& known() { return known_; }
 
@@ -39,4 +45,5 @@ class FileTracker {
   Duration settle_{};
   KnownFiles known_;
   std::map<std::string, Attempt> attempts_;  // By file name.
+  std::map<std::string, Attempt> previews_;  // The same. Their state is kUnchecked during the read.
 };

@@ -12,11 +12,11 @@
 namespace {
 
 constexpr double kRangeOfZonesSeconds = 26 * 3600;
-constexpr double kSameRunSeconds = 1800;
 constexpr std::size_t kMinNumberedRuns = 4;
 
 Item ItemOf(const BackupFile& file, const Finding* finding, FileState state, const NameKeys& keys, bool listed) {
-  return {&file, finding, state, keys.series, keys.database, keys.size_group, keys.series == file.name, listed};
+  return {&file, finding, state, keys.series, keys.database, keys.size_group, keys.format, keys.series == file.name,
+          listed};
 }
 
 // Among names without a time, "shop1" and "shop2" are two databases, but "dump1" and "dump2" are two runs.
@@ -46,13 +46,15 @@ void SeparateFixedNames(std::vector<Item>& items, const Schedule& schedule) {
 }
 
 // A file that has not been read is not judged, but shows the usual size. So the order of the reads decides nothing.
-UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options, const UsualSizes& remembered) {
+UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options, const UsualSizes& remembered,
+                          const Acceptance& acceptance, double now) {
   std::unordered_map<std::string_view, SizeComparison> groups;
+  std::map<std::pair<std::string_view, bool>, const SizeComparison*> last_accepted;  // By database and kind of data.
   for (Item& item : items) {
     if (item.file->name.empty()) continue;
     const auto known = remembered.find(item.size_group);
     if (!groups.contains(item.size_group))
-      groups.try_emplace(item.size_group, options, known == remembered.end() ? UsualSize() : known->second);
+      groups.try_emplace(item.size_group, options.min_ratio, known == remembered.end() ? UsualSize() : known->second);
     const bool is_unread = item.state == FileState::kUnchecked;
     if ((!item.IsPresumedGood() && !is_unread) || !item.file->has_known_size() || item.is_damaged_side_file) continue;
     if (item.finding != nullptr && !item.finding->parent.empty()) continue;  // An incremental backup may have any size.
@@ -61,11 +63,22 @@ UsualSizes MarkSmallFiles(std::vector<Item>& items, const FilesOptions& options,
       if (!is_unread) item.state = FileState::kTooSmall;
       continue;
     }
-    const auto usual = groups.at(item.size_group).Add(item.file->start, bytes, !is_unread || item.is_not_downloaded);
+    const double start = item.file->start;
+    const bool is_final = (!is_unread || item.is_not_downloaded) && !item.is_preview && !item.may_be_other_database;
+    SizeComparison& comparison = groups.at(item.size_group);
+    const SizeComparison*& accepted = last_accepted[{item.database, item.IsOtherData()}];
+    const auto shrink = comparison.Add({.name = item.file->name,
+                                        .start = start,
+                                        .size = item.Size(),
+                                        .format = item.format,
+                                        .is_accepted = acceptance.Covers(start, now),
+                                        .is_final = is_final},
+                                       accepted);
+    if (comparison.accepted_at() == start) accepted = &comparison;
     const bool is_dump = item.state == FileState::kValid && options.contents != Contents::kUnread;
-    if (!usual || is_unread || (options.compares_only_dumps && !is_dump)) continue;
-    item.usual_bytes = usual;
-    if (IsCollapse(bytes, *usual, options)) item.state = FileState::kTooSmall;
+    if (!shrink || is_unread || (options.compares_only_dumps && !is_dump)) continue;
+    item.shrink = shrink;
+    if (shrink->is_collapse && !item.may_be_other_database) item.state = FileState::kTooSmall;
   }
   UsualSizes sizes;
   for (const auto& [name, comparison] : groups) sizes.emplace(name, comparison.result());
@@ -163,8 +176,18 @@ void DateTheData(std::vector<Item>& items, const BackupOptions& options) {
 
 }  // namespace
 
+BackupSize Item::Size() const {
+  BackupSize size = {file->bytes};
+  if (finding == nullptr) return size;
+  // An opaque file may have been read only in part, and the archives of a physical backup count as they are stored.
+  const std::int64_t least_bytes = finding->state == FileState::kValid ? 0 : file->bytes;
+  if (finding->contents_bytes > least_bytes && !file->data) size[kUnpackedSize] = finding->contents_bytes;
+  size[kDataSize] = finding->data_bytes;
+  return size;
+}
+
 FileRecord Item::Record() const {
-  FileRecord record{.file = *file, .state = state, .usual_bytes = usual_bytes};
+  FileRecord record{.file = *file, .state = state, .shrink = shrink};
   if (kind != FindingKind::kOther) {
     record.note = finding->parent;
     record.kind = kind;
@@ -178,7 +201,8 @@ FileRecord Item::Record() const {
 }
 
 Inventory TakeInventory(const BackupOptions& options, const Listing* listing, const FileTracker& tracker,
-                        const UsualSizes& usual_sizes, const RunReport* run, const Now& now) {
+                        const UsualSizes& usual_sizes, const Acceptance& acceptance, const RunReport* run,
+                        const Now& now) {
   Inventory inventory;
   std::vector<Item>& items = inventory.items;
   std::unordered_set<const KnownFiles::Known*> listed;
@@ -192,7 +216,11 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
                                        : ItemOf(file, &known->finding, known->finding.state, known->keys, true));
     } else {
       const NameKeys& keys = inventory.unread_keys.emplace_back(KeysOf(options.files.names, file.name));
-      items.push_back(ItemOf(file, tracker.FailedAttempt(file), tracker.StateOfUnknown(file, run, now), keys, true));
+      const Finding* preview = tracker.Preview(file, run);
+      items.push_back(preview != nullptr ? ItemOf(file, preview, preview->state, keys, true)
+                                         : ItemOf(file, tracker.FailedAttempt(file),
+                                                  tracker.StateOfUnknown(file, run, now), keys, true));
+      items.back().is_preview = preview != nullptr;
     }
   }
   for (auto& [key, known] : tracker.known().all())
@@ -211,8 +239,28 @@ Inventory TakeInventory(const BackupOptions& options, const Listing* listing, co
   LinkIncrementalBackups(items);
   DateTheData(items, options);
   MarkFilesNotDownloaded(items, options);
-  inventory.usual_sizes = MarkSmallFiles(items, options.files, usual_sizes);
+  inventory.usual_sizes = MarkSmallFiles(items, options.files, usual_sizes, acceptance, now.unix_seconds);
   return inventory;
+}
+
+std::vector<const BackupFile*> FilesWorthPreviewing(const std::vector<Item>& items) {
+  constexpr double kUsualVariation = 0.98;
+  std::vector<const BackupFile*> files;
+  std::unordered_map<std::string_view, const Item*> previous;  // By size group.
+  std::unordered_map<std::string_view, bool> is_in_doubt;      // By database.
+  for (const Item& item : items) {
+    const Item*& before = previous[item.size_group];
+    if (item.state != FileState::kWriting) {
+      before = &item;
+      is_in_doubt[item.database] = item.shrink || IsBroken(item.state) || item.is_preview;
+    } else if (before != nullptr) {
+      const bool is_smaller =
+          static_cast<double>(item.file->bytes) < kUsualVariation * static_cast<double>(before->file->bytes);
+      if (is_smaller || item.format != before->format || before->shrink || is_in_doubt[item.database])
+        files.push_back(item.file);
+    }
+  }
+  return files;
 }
 
 // A quiet primary makes no checkpoints, so an old one proves nothing. WAL that the primary had archived, and that the

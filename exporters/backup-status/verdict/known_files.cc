@@ -26,6 +26,7 @@ constexpr int kEncryptedTag = -8;
 constexpr int kStandbyCheckpointTag = -9;
 constexpr int kDamageTag = -10;
 constexpr int kWithoutDumpTag = -11;
+constexpr int kDataBytesTag = -12;
 
 KnownFiles::Key KeyOf(const BackupFile& file) { return {std::llround(file.start * 1000), file.name}; }
 
@@ -79,6 +80,7 @@ JsonValue EncodeFile(const BackupFile& file, const Finding& finding) {
   if (finding.needs_archive) add(kNeedsArchiveTag, "1");
   if (finding.kind == FindingKind::kEncrypted) add(kEncryptedTag, "1");
   if (finding.kind == FindingKind::kWithoutDump) add(kWithoutDumpTag, "1");
+  if (finding.data_bytes) add(kDataBytesTag, std::to_string(*finding.data_bytes));
   add(kDamageTag, finding.damage);
   if (!finding.note.empty()) fields.push_back(finding.note);
   return JsonValue(fields);
@@ -96,6 +98,7 @@ void DecodeTagged(long long tag, std::string_view text, Finding& finding) {
   if (tag == kNeedsArchiveTag) finding.needs_archive = true;
   if (tag == kEncryptedTag) finding.kind = FindingKind::kEncrypted;
   if (tag == kWithoutDumpTag) finding.kind = FindingKind::kWithoutDump;
+  if (tag == kDataBytesTag) finding.data_bytes = ParseExact<std::int64_t>(text);
   if (tag == kDamageTag) finding.damage = DecodeName(text);
 }
 

@@ -1,6 +1,7 @@
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <map>
 
@@ -33,7 +34,7 @@ std::unordered_set<const Item*> FaultsBeingOverwritten(const std::vector<Item>& 
     const auto earlier = item.listed && IsPending(item.state) ? replaced.find(item.file->name) : replaced.end();
     if (earlier == replaced.end()) continue;
     const FileRecord record = earlier->second->Record();
-    if (IsBroken(record.state) || record.usual_bytes || !record.damage.empty()) faults.insert(earlier->second);
+    if (IsBroken(record.state) || record.shrink || !record.damage.empty()) faults.insert(earlier->second);
   }
   return faults;
 }
@@ -63,8 +64,20 @@ NewestRun::NewestRun(const std::vector<Item>& items, const BackupOptions& option
 
   previous_start_ = PreviousStart(items, *checked_.back(), options.schedule);
   std::map<std::string_view, const Item*> last_of_series;
-  for (const Item* item : checked_)
+  std::unordered_map<std::string_view, const Item*> last_of_database;
+  for (const Item* item : checked_) {
     if (item->file->start > previous_start_) last_of_series[item->series] = item;
+    last_of_database[item->database] = item;
+  }
+  // A later backup of another database does not end a loss, and one of the same database in another folder does.
+  for (auto& [database, item] : last_of_database)
+    if (item->shrink && !options.files.IsRetired(item->file->name)) last_of_series[item->series] = item;
+  std::erase_if(last_of_series, [&](const auto& entry) {
+    const Item& item = *entry.second;
+    const Item& last = *last_of_database.at(item.database);
+    return item.shrink && !last.shrink && last.IsPresumedGood() && last.format == item.format &&
+           IsBack(last.Size()[item.shrink->measure].value_or(0), item.shrink->usual_bytes);
+  });
   for (auto& [series, item] : last_of_series) files_.push_back(item);
   if (options.schedule.given()) FindMissingDatabase(options, now);
   FindRequiredBackups();
@@ -77,7 +90,7 @@ bool NewestRun::Includes(const Item& item) const {
 // A name that has never occurred before may be a one-off, such as a manual dump, unless this is the first run.
 bool NewestRun::IsRegular(const Item& item) const {
   const bool is_first_run = items_.front().file->start > previous_start_;
-  return &item == checked_.back() || is_first_run || series_sizes_.at(item.series) > 1;
+  return &item == checked_.back() || is_first_run || item.shrink || series_sizes_.at(item.series) > 1;
 }
 
 void NewestRun::FindMissingDatabase(const BackupOptions& options, double now) {
@@ -136,16 +149,50 @@ void NewestRun::FindRequiredBackups() {
   for (auto& [database, backups] : databases) required_.push_back(std::move(backups));
 }
 
+const Item* NewestRun::BrokenFile() const {
+  if (!checked_.empty() && IsBroken(checked_.back()->state)) return checked_.back();
+  const auto broken = std::find_if(files_.rbegin(), files_.rend(),
+                                   [&](auto* item) { return IsBroken(item->state) && IsRegular(*item); });
+  return broken == files_.rend() ? nullptr : *broken;
+}
+
+const Item* NewestRun::LastSuccess(const Schedule& schedule, double failing_since) const {
+  if (items_.empty()) return nullptr;
+  const double newest = items_.back().file->start;
+  const double interval =
+      schedule.given() ? DueAfter(schedule, newest) - TimeOf(schedule, newest) : BackupHistory::kDaySeconds;
+  const double longest_run = std::max(0.0, interval / 2);
+  const Item* fault = missing_ != nullptr ? missing_ : BrokenFile();
+  const bool is_failing = fault != nullptr || std::isfinite(failing_since);
+  // Since the database of the fault first appeared, a run needs it.
+  const auto needed_from =
+      std::ranges::find_if(items_, [&](auto& item) { return fault && item.database == fault->database; });
+  for (auto item = items_.rbegin(); item != items_.rend();) {
+    const double start = item->file->start;
+    bool is_complete = item.base() <= needed_from;
+    bool has_failed = false;
+    const Item* last_valid = nullptr;
+    // A run has each series once.
+    std::unordered_set<std::string_view> series;
+    for (; item != items_.rend() && start - item->file->start <= longest_run && series.insert(item->series).second;
+         ++item) {
+      has_failed |= item->file->modified >= failing_since || (is_failing && IsBroken(item->state) && IsRegular(*item));
+      is_complete |= fault != nullptr && item->database == fault->database && item->IsPresumedGood();
+      if (last_valid == nullptr && item->state == FileState::kValid) last_valid = &*item;
+    }
+    if (last_valid != nullptr && is_complete && !has_failed) return last_valid;
+  }
+  return nullptr;
+}
+
 std::optional<LastRun> NewestRun::Result() const {
   if (only_copies_) return std::nullopt;
   const Item& newest = *checked_.back();
-  const Item* broken = nullptr;
+  const Item* broken = BrokenFile();
   const Item* unverified = nullptr;
   for (const Item* item : files_) {
-    if (IsBroken(item->state) && IsRegular(*item)) broken = item;
     if (IsUnknown(item->state) && (unverified == nullptr || item->state == FileState::kUnreadable)) unverified = item;
   }
-  if (IsBroken(newest.state)) broken = &newest;
   const double end = newest.file->modified;
   if (broken != nullptr) return LastRun{LastRun::kBrokenFile, end, broken->Record()};
   if (missing_ != nullptr) return LastRun{LastRun::kMissingDatabase, end, missing_->Record()};

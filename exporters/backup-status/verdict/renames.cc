@@ -1,6 +1,7 @@
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
+#include <list>
 #include <map>
 #include <unordered_map>
 
@@ -10,7 +11,7 @@ namespace {
 
 constexpr std::string_view kDigits = "0123456789";
 
-// The files of one database name, oldest first.
+// The files of one name, oldest first.
 struct Lifetime {
   std::vector<Item*> items;
   const Item& first() const { return *items.front(); }
@@ -18,11 +19,11 @@ struct Lifetime {
 };
 
 // Returns them in the order of their first files.
-std::vector<Lifetime> LifetimesOf(std::vector<Item>& items) {
+std::vector<Lifetime> LifetimesOf(std::vector<Item>& items, std::string_view Item::*name = &Item::database) {
   std::vector<Lifetime> lifetimes;
   std::unordered_map<std::string_view, std::size_t> indexes;
   for (Item& item : items) {
-    const auto [index, is_new] = indexes.try_emplace(item.database, lifetimes.size());
+    const auto [index, is_new] = indexes.try_emplace(item.*name, lifetimes.size());
     if (is_new) lifetimes.emplace_back();
     lifetimes[index->second].items.push_back(&item);
   }
@@ -57,11 +58,20 @@ std::string WithoutVersions(std::string_view series) {
   return rest;
 }
 
-std::string WithoutNumberedWords(std::string_view database) {
-  std::string rest = "_";
-  for (std::string_view word : Split(database, '_'))
-    if (word.find_first_of(kDigits) == word.npos) rest += std::string(word) + "_";
-  return rest;
+using NameWords = std::vector<std::string_view>;
+
+// A group of a UUID or a hash may happen to have no digit.
+NameWords WithoutNumbers(NameWords words) {
+  std::erase_if(words, [](std::string_view word) {
+    return word.find_first_of(kDigits) != word.npos ||
+           (word.size() >= 4 && word.find_first_not_of("abcdefABCDEF") == word.npos);
+  });
+  return words;
+}
+
+// An archive of other files does not continue a dump.
+bool MayHoldSameData(const Item& a, const Item& b) {
+  return !(a.state == FileState::kValid && b.IsOtherData()) && !(b.state == FileState::kValid && a.IsOtherData());
 }
 
 // The time between the run that began at `start` and the next one. Without a schedule, runs are taken to be at least
@@ -103,49 +113,137 @@ void FollowAllVersions(const std::vector<Lifetime>& lifetimes, const Schedule& s
   }
 }
 
+// Without a schedule, the median pause between the files stands for the interval.
+Schedule ObservedSchedule(const std::vector<Item>& items) {
+  std::vector<double> pauses;
+  for (std::size_t i = 1; i < items.size(); ++i)
+    if (const double pause = items[i].file->start - items[i - 1].file->start; pause > kSameRunSeconds)
+      pauses.push_back(pause);
+  std::ranges::sort(pauses);
+  Schedule schedule;
+  schedule.every_seconds = pauses.empty() ? 2 * kSameRunSeconds : pauses[pauses.size() / 2];
+  return schedule;
+}
+
+// The latest name of a database, which a new name may replace.
+struct LatestName {
+  const Lifetime* lifetime;
+  NameWords words;
+  NameWords stem;        // The words without numbers.
+  NameWords kept_words;  // Those that it shares with the name before it.
+  double interval = 0;   // From its last file to the next run.
+  int single_uses = 0;   // How many names in a row have had only one file.
+
+  const BackupFile& file() const { return *lifetime->last().file; }
+  double due() const { return file().start + interval; }
+  bool ChangesWithEachRun() const { return single_uses >= 3; }
+  bool Has(std::string_view word) const { return std::ranges::count(words, word) > 0; }
+  bool Predicts(const LatestName& next) const {
+    return ChangesWithEachRun() && words.size() == next.words.size() &&
+           std::ranges::all_of(kept_words, [&](std::string_view word) { return next.Has(word); });
+  }
+};
+
+// Returns the names that `next` may replace and that are most like it. `has_all_new_names` tells whether no name from
+// before a time was used after it.
+template <class HasAllNewNames>
+std::vector<const LatestName*> PredecessorsOf(const LatestName& next, const std::list<LatestName>& names,
+                                              HasAllNewNames has_all_new_names) {
+  const double start = next.lifetime->first().file->start;
+  std::vector<const LatestName*> best;
+  std::pair<bool, std::ptrdiff_t> best_likeness;
+  for (const LatestName& name : names) {
+    if (name.file().start >= start) continue;
+    const bool is_next_run = std::abs(name.due() - start) < name.interval / 2;
+    const bool is_replaced =
+        is_next_run && (name.stem == next.stem || has_all_new_names(name.due() - name.interval / 2));
+    if (!is_replaced && !name.Predicts(next)) continue;
+    const std::pair likeness(name.stem == next.stem,
+                             std::ranges::count_if(name.words, [&](auto word) { return next.Has(word); }));
+    if (likeness > best_likeness) best.clear();
+    best_likeness = std::max(best_likeness, likeness);
+    if (likeness == best_likeness) best.push_back(&name);
+  }
+  return best;
+}
+
+// Returns whether `next` has replaced `name`. Until that is overdue, the run may merely have begun with a new database.
+bool Succeed(const LatestName& name, LatestName& next, bool is_only_match, const Schedule& schedule, double now) {
+  const Item& last = name.lifetime->last();
+  const Item& first = next.lifetime->first();
+  const bool is_comparable = (is_only_match || name.stem == next.stem) && MayHoldSameData(last, first);
+  const GoodRun run{last.file->start, last.file->modified};
+  if (name.Predicts(next) || DeadlineAfter(schedule, run, 0) < now) {
+    Adopt(next.lifetime->items, first, last, is_comparable);
+    if (next.single_uses > 0) next.single_uses += name.single_uses;
+    std::erase_if(next.kept_words, [&](std::string_view word) { return !name.Has(word); });
+    return true;
+  }
+  const bool is_on_schedule = first.file->start > name.due() - name.interval / 10;
+  const bool is_late = now > first.file->modified + kRunTimeMargin * (run.end - TimeOf(schedule, run.start));
+  if (!is_only_match || !is_comparable || !is_on_schedule || !is_late) return false;
+  for (Item* item : next.lifetime->items) {
+    item->size_group = last.size_group;
+    item->may_be_other_database = true;
+  }
+  return true;
+}
+
 void FollowSuccessions(const std::vector<Lifetime>& lifetimes, const Schedule& schedule, double now) {
-  struct Ended {
-    const Lifetime* lifetime;
-    std::string stem;
-    double half_interval;
-    bool has_successor = false;
+  std::vector<double> latest_start = {0};  // Of the files of so many lifetimes.
+  for (const Lifetime& lifetime : lifetimes)
+    latest_start.push_back(std::max(lifetime.last().file->start, latest_start.back()));
+  auto has_all_new_names = [&](double since) {
+    const auto newer =
+        std::ranges::partition_point(lifetimes, [&](auto& other) { return other.first().file->start < since; });
+    return latest_start[static_cast<std::size_t>(newer - lifetimes.begin())] < since;
   };
-  std::multimap<double, Ended> ended;  // By the time at which the next file was due.
-  std::vector<double> latest_start;    // Of the files of this and all earlier lifetimes.
+  std::list<LatestName> names;
   for (const Lifetime& lifetime : lifetimes) {
     const Item& last = lifetime.last();
-    latest_start.push_back(std::max(last.file->start, latest_start.empty() ? 0 : latest_start.back()));
-    const bool has_later_name = last.file->start < lifetimes.back().first().file->start;
+    const NameWords words = SplitWords(last.database, "_");
+    LatestName next{.lifetime = &lifetime,
+                    .words = words,
+                    .stem = WithoutNumbers(words),
+                    .kept_words = words,
+                    .interval = IntervalAfter(schedule, last.file->start),
+                    .single_uses = lifetime.items.size() == 1};
+    const auto matches = PredecessorsOf(next, names, has_all_new_names);
+    const bool has_succeeded = !matches.empty() && Succeed(*matches[0], next, matches.size() == 1, schedule, now);
+    names.remove_if([&](const LatestName& name) {
+      const bool is_past = name.due() + name.interval < lifetime.first().file->start && !name.ChangesWithEachRun();
+      return is_past || (has_succeeded && &name == matches[0]);
+    });
     // A single file with a fixed name does not show since when that name has been in use.
-    if (!has_later_name || (last.has_fixed_name && lifetime.items.size() == 1)) continue;
-    if (DeadlineAfter(schedule, GoodRun{last.file->start, last.file->modified}, 0) >= now) continue;
-    const double interval = IntervalAfter(schedule, last.file->start);
-    ended.emplace(last.file->start + interval, Ended{&lifetime, WithoutNumberedWords(last.database), interval / 2});
+    const bool is_single_file = last.has_fixed_name && lifetime.items.size() == 1;
+    if (!is_single_file && last.file->start < lifetimes.back().first().file->start) names.push_back(std::move(next));
   }
-  double longest = 0;
-  for (auto& [due, candidate] : ended) longest = std::max(longest, candidate.half_interval);
+}
 
-  for (const Lifetime& lifetime : lifetimes) {
-    const double start = lifetime.first().file->start;
-    const std::string stem = WithoutNumberedWords(lifetime.first().database);
-    Ended* predecessor = nullptr;
-    for (auto entry = ended.lower_bound(start - longest); entry != ended.end() && entry->first < start + longest;
-         ++entry) {
-      Ended& candidate = entry->second;
-      if (candidate.has_successor || std::abs(entry->first - start) >= candidate.half_interval) continue;
-      if (candidate.stem == stem) {
-        predecessor = &candidate;
-        break;
-      }
-      const double change = entry->first - candidate.half_interval;
-      const auto older = std::partition_point(lifetimes.begin(), lifetimes.end(),
-                                              [&](auto& other) { return other.first().file->start < change; });
-      const bool all_names_changed = latest_start[static_cast<std::size_t>(older - lifetimes.begin()) - 1] < change;
-      if (all_names_changed && predecessor == nullptr) predecessor = &candidate;
+// Two formats in one run, such as a dump and its schema, are two series. So are the daily and the weekly backups.
+bool IsNewFormatOf(const Item& last, const Lifetime& next, const Schedule& schedule) {
+  const Item& first = next.first();
+  if (last.file->start >= first.file->start || !MayHoldSameData(last, first)) return false;
+  const std::string_view rotation = RotationOf(last.file->name);
+  if (!rotation.empty() && rotation != RotationOf(first.file->name)) return false;
+  auto kind_of = [](const Item& item) { return item.format.substr(0, item.format.find('.', 1)); };
+  const double pause = next.last().file->start - last.file->modified;
+  return kind_of(last) == kind_of(first) ||
+         pause > std::min(kSameRunSeconds, IntervalAfter(schedule, last.file->start) / 2);
+}
+
+void FollowFormats(const std::vector<Lifetime>& groups, const Schedule& schedule) {
+  std::unordered_map<std::string_view, std::vector<const Item*>> last_files;  // Of each series, by database.
+  for (const Lifetime& group : groups) {
+    std::vector<const Item*>& ends = last_files[group.first().database];
+    const auto end =
+        std::ranges::find_if(ends, [&](const Item* last) { return IsNewFormatOf(*last, group, schedule); });
+    if (end != ends.end()) {
+      Adopt(group.items, group.first(), **end, false);
+      for (Item* item : group.items) item->size_group = (*end)->size_group;
+      ends.erase(end);
     }
-    if (predecessor == nullptr) continue;
-    predecessor->has_successor = true;
-    Adopt(lifetime.items, lifetime.first(), predecessor->lifetime->last(), predecessor->stem == stem);
+    ends.push_back(&group.last());
   }
 }
 
@@ -173,5 +271,6 @@ void FollowRotations(const std::vector<Lifetime>& lifetimes) {
 void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double now) {
   FollowRotations(LifetimesOf(items));
   FollowAllVersions(LifetimesOf(items), schedule);
-  if (schedule.given()) FollowSuccessions(LifetimesOf(items), schedule, now);
+  FollowSuccessions(LifetimesOf(items), schedule.given() ? schedule : ObservedSchedule(items), now);
+  FollowFormats(LifetimesOf(items, &Item::size_group), schedule);
 }

@@ -1,14 +1,14 @@
 #include "exporters/backup-status/verdict/steps.h"
 
 #include <algorithm>
+#include <limits>
 
 namespace {
 
 FileRecord RecordOf(const PgbackrestBackup& backup) {
-  const auto bytes =
-      backup.usual_bytes ? static_cast<std::int64_t>(backup.database_bytes) : backup.stored_bytes.value_or(0);
+  const auto bytes = backup.shrink ? static_cast<std::int64_t>(backup.database_bytes) : backup.stored_bytes.value_or(0);
   const BackupFile file{backup.label, bytes, backup.stop, backup.start, ""};
-  return {file, backup.data.state, backup.data.note, backup.data.kind, backup.usual_bytes};
+  return {file, backup.data.state, backup.data.note, backup.data.kind, backup.shrink};
 }
 
 // The result of the newest backup that has been checked.
@@ -33,12 +33,15 @@ std::optional<double> NextFullBackupBytes(const PgbackrestInfo& info) {
 }
 
 // Beside files, pgBackRest's newest backup counts only if it has a problem.
-void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
-  snapshot.last_success_at = std::max(snapshot.last_success_at, sources.pgbackrest_success_at);
+void AddPgbackrestBackups(const Sources& sources, double failing_since, BackupSnapshot& snapshot) {
+  if (sources.pgbackrest_success_at < failing_since)
+    snapshot.last_success_at = std::max(snapshot.last_success_at, sources.pgbackrest_success_at);
   if (const auto info = sources.pgbackrest.Last(); info && snapshot.options.places.empty()) {
     for (auto& backup : info->backups) {
       if (backup.damaged || backup.data.state != FileState::kValid) continue;
       snapshot.last_valid = RecordOf(backup);
+      if (backup.stop < failing_since)
+        snapshot.last_success_at = std::max(snapshot.last_success_at, std::optional(backup.stop));
       if (snapshot.pgbackrest && !snapshot.oldest_valid_at) snapshot.oldest_valid_at = backup.start;
     }
   }
@@ -48,7 +51,7 @@ void AddPgbackrestBackups(const Sources& sources, BackupSnapshot& snapshot) {
     snapshot.next_run_bytes = NextFullBackupBytes(*snapshot.pgbackrest);
     snapshot.repository_space = snapshot.pgbackrest->space;
   }
-  if (newest.usual_bytes) snapshot.shrunk.push_back(RecordOf(newest));
+  if (newest.shrink) snapshot.shrunk.push_back(RecordOf(newest));
   const bool has_problem = IsBroken(newest.data.state) || newest.data.state == FileState::kUnreadable;
   if (!snapshot.options.places.empty() && !(has_problem && snapshot.newest_state == FileState::kValid)) return;
   snapshot.newest_state = newest.damaged ? FileState::kCorrupt : newest.data.state;
@@ -67,7 +70,9 @@ bool HasYieldedToOtherJob(const RunReport& report, const Sources& sources, const
 std::optional<LastRun> LatestResult(std::optional<LastRun> last, const Sources& sources, const Now& now) {
   bool expired = !sources.places.empty() && sources.places.front().IsUnavailable(now);
   auto consider = [&](const LastRun& run, bool run_expired) {
-    if (last && last->end >= run.end) return;
+    // A report has whole seconds, so a file of its own run may seem to be later.
+    const bool is_rounded = run.outcome == LastRun::kReportedFailure && last && !last->failed();
+    if (last && last->end >= run.end + (is_rounded ? 1 : 0)) return;
     last = run;
     expired = run_expired;
   };
@@ -164,21 +169,15 @@ Punctuality PunctualityOf(const std::vector<Item>& items, const Sources& sources
 void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const Sources& sources,
                   std::optional<double> watched_since, const Now& now, BackupSnapshot& snapshot) {
   const Item* newest_listed = nullptr;
-  const Item* newest_valid = nullptr;
   bool older_may_be_valid = sources.primary() != nullptr && sources.primary()->omitted > 0;
   for (const Item& item : items) {
     if (item.state != FileState::kWriting)
       snapshot.last_file_at = std::max(snapshot.last_file_at, std::optional(item.file->modified));
-    if (item.state == FileState::kValid) newest_valid = &item;
     if (!item.places[0]) continue;
     newest_listed = &item;
     const bool is_oldest_valid = item.state == FileState::kValid && !snapshot.oldest_valid_at;
     if (is_oldest_valid && !older_may_be_valid) snapshot.oldest_valid_at = item.file->start;
     older_may_be_valid |= item.is_not_downloaded;
-  }
-  if (newest_valid != nullptr) {
-    snapshot.last_valid = newest_valid->Record();
-    snapshot.last_success_at = newest_valid->has_old_data ? newest_valid->data_at : newest_valid->file->modified;
   }
 
   const bool has_unlisted = sources.primary() != nullptr && !sources.primary()->unlisted.ok();
@@ -186,11 +185,18 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
   // The database may be in the folder that cannot be listed.
   if (has_unlisted && by_files && by_files->outcome == LastRun::kMissingDatabase) by_files.reset();
   snapshot.last_run = LatestResult(by_files, sources, now);
+  const bool is_failing = snapshot.last_run && snapshot.last_run->failed() && !snapshot.options.HasOnlyReports();
+  const double failing_since =
+      is_failing && sources.failing_since ? *sources.failing_since : std::numeric_limits<double>::infinity();
+  if (const Item* success = run.LastSuccess(snapshot.options.schedule, failing_since)) {
+    snapshot.last_valid = success->Record();
+    snapshot.last_success_at = success->has_old_data ? success->data_at : success->file->modified;
+  }
   snapshot.not_renewed = run.not_renewed();
   snapshot.retired_but_current = run.retired_but_current();
   for (const Item* item : run.files()) {
     const FileRecord record = item->Record();
-    if (record.usual_bytes) snapshot.shrunk.push_back(record);
+    if (record.shrink) snapshot.shrunk.push_back(record);
     if (!record.damage.empty()) snapshot.damaged = record;
   }
   if (newest_listed != nullptr) {
@@ -202,7 +208,7 @@ void EvaluateRuns(const std::vector<Item>& items, const NewestRun& run, const So
     if (newest_listed->file->has_known_size()) snapshot.newest_bytes = newest_listed->file->bytes;
     snapshot.old_data = OldDataOf(*newest_listed);
   }
-  AddPgbackrestBackups(sources, snapshot);
+  AddPgbackrestBackups(sources, failing_since, snapshot);
   if (const RunReport* report = sources.Run(now)) snapshot.running = report->running();
   snapshot.finished_report = sources.finished_report;
 

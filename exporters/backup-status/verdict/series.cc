@@ -10,6 +10,8 @@
 
 namespace {
 
+constexpr std::string_view kRotations[] = {"hourly", "daily", "weekly", "monthly", "yearly", "last", "week"};
+
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 bool IsLetter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
@@ -96,33 +98,45 @@ std::string SeriesOf(const FileNames& names, const std::string& name) {
   return series;
 }
 
-std::string DatabaseOf(std::string series) {
+std::string_view FormatEndingOf(std::string_view name) {
+  std::string_view series = name;
   for (bool found = true; found;) {
     // A rotation from "a.1" to "a.2" does not make another database.
     const std::size_t dot = series.rfind('.');
     found = dot != series.npos && dot > 0 && series.size() - dot <= 3 && dot + 1 < series.size() &&
             series.find_first_not_of("0123456789", dot + 1) == series.npos;
-    if (found) series.resize(dot);
+    if (found) series = series.substr(0, dot);
     auto remove = [&](std::string_view end) {
       if (series.size() <= end.size() || !series.ends_with(end)) return;
-      series.erase(series.size() - end.size());
+      series.remove_suffix(end.size());
       found = true;
     };
     for (const DumpEnding& ending : kDumpEndings) remove(ending.text);
-    for (std::string_view end : {".gz", ".zst", ".xz", ".lz4", ".bz2", ".tar", ".tgz", ".gpg", ".age", ".enc"})
+    for (std::string_view end :
+         {".gz", ".zst", ".xz", ".lz4", ".bz2", ".tar", ".tgz", ".zip", ".zstd", ".gpg", ".age", ".enc"})
       remove(end);
   }
-  // Nor do weekly backups, as in "weekly/orders_week.51" beside "daily/orders".
+  return name.substr(series.size());
+}
+
+std::string_view RotationOf(std::string_view name) {
+  for (std::string_view word : SplitWords(name, "/_-."))
+    if (std::ranges::count(kRotations, word) > 0) return word;
+  return "";
+}
+
+std::string DatabaseOf(std::string series) {
+  series.resize(series.size() - FormatEndingOf(series).size());
+  // "weekly/orders_week.51" is the same database as "daily/orders".
   std::string database;
   bool counts_weeks = false;
   for (std::size_t at = 0; at < series.size();) {
     const std::size_t length = Count(series, at, [](char c) { return IsDigit(c) || IsLetter(c) || (c & 0x80) != 0; });
     const std::string word = series.substr(at, length);
     at += std::max<std::size_t>(length, 1);
-    if (word.empty() || word == "hourly" || word == "daily" || word == "weekly" || word == "monthly" ||
-        word == "yearly" || word == "last" || (std::exchange(counts_weeks, word == "week") && IsDigit(word[0])) ||
-        word == "week")
-      continue;
+    if (word.empty()) continue;
+    const bool is_number_of_week = std::exchange(counts_weeks, word == "week") && IsDigit(word[0]);
+    if (is_number_of_week || std::ranges::count(kRotations, word) > 0) continue;
     database += (database.empty() ? "" : "_") + word;
   }
   return database;
@@ -130,7 +144,8 @@ std::string DatabaseOf(std::string series) {
 
 NameKeys KeysOf(const FileNames& names, const std::string& name) {
   const std::string series = SeriesOf(names, name);
-  NameKeys keys{series, DatabaseOf(series), series};
+  NameKeys keys{series, DatabaseOf(series), series, std::string(FormatEndingOf(series))};
+  keys.format.erase(keys.format.find_last_not_of(".0123456789") + 1);
   if (series == name) std::erase_if(keys.size_group, IsDigit);
   // The number of the week, as in "orders_week.51", would leave each weekly backup with nothing to be compared with.
   constexpr std::string_view kWeek = "week.";

@@ -28,7 +28,7 @@ struct FileRecord {
   FileState state = FileState::kUnchecked;
   std::string note{};
   FindingKind kind = FindingKind::kOther;
-  std::optional<double> usual_bytes{};  // Set if the file has shrunk.
+  std::optional<Shrink> shrink{};
   std::string damage{};  // Set if the dump is intact, but this file beside it or a member of this archive is not.
 };
 
@@ -98,7 +98,7 @@ struct BackupSnapshot {
 
   std::optional<LastRun> last_run;
   std::optional<double> last_file_at;     // The newest complete file, even if it has been deleted.
-  std::optional<FileRecord> last_valid;   // The newest valid file, even if it has been deleted.
+  std::optional<FileRecord> last_valid;   // Of the newest run that succeeded, even if it has been deleted.
   std::optional<double> last_success_at;  // Also covers pgBackRest.
   std::optional<bool> running;            // According to the run's own report.
   std::optional<RunReport> finished_report;
@@ -108,6 +108,7 @@ struct BackupSnapshot {
   std::optional<OldData> old_data;               // Set if the newest file is, or may be, a fresh copy of old data.
   std::vector<FileRecord> shrunk;                // The backups of the newest run that have shrunk or collapsed.
   std::optional<FileRecord> damaged;             // A file of the newest run that has FileRecord::damage.
+  bool is_acceptance_ahead = false;              // accept_sizes_until lies in the future.
   int unsaved_files = 0;                         // Listed files that do not fit into the state file.
 
   std::optional<FileState> newest_state;  // Of the newest file, or of a worse file of the same run.

@@ -97,6 +97,10 @@ void Sources::Observe(const ReportLook& look, const BackupOptions& options, cons
 void Sources::Observe(const RunReport& run, const Now& end) {
   report.Observe(absl::OkStatus(), std::make_shared<const RunReport>(run), end);
   if (!run.running()) finished_report = run;
+  if (failing_since <= run.last_success || (!run.running() && !run.failed())) failing_since.reset();
+  // The files of the last success may be dated by another clock.
+  if (run.failed() && !failing_since)
+    failing_since = run.last_success > 0 ? std::min(run.started, run.last_success + kSameRunSeconds) : run.started;
   if (finished_report) return;
   const bool is_still_the_last = saved_failure && saved_failure->ended() > run.last_success;
   finished_report = is_still_the_last ? saved_failure : FailureBefore(run);

@@ -72,6 +72,7 @@ struct Sources {
   Polled<RunReport> report;                  // The latest run, which may be in progress.
   std::optional<RunReport> finished_report;  // The latest run that has ended.
   std::optional<RunReport> saved_failure;  // From before a restart. It counts if the next run has replaced its report.
+  std::optional<double> failing_since;     // All runs that have reported since then have failed.
 
   // Applies a reload. The results of a source are kept only if it is still the same source.
   void Configure(const BackupOptions& before, const BackupOptions& after);

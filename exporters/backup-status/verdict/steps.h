@@ -12,6 +12,9 @@
 
 // The steps from the polls to a snapshot. verdict.h gives their order.
 
+// Files that are closer together are taken to be of one run.
+inline constexpr double kSameRunSeconds = 1800;
+
 // Whether the times in the names are in UTC instead of the schedule's zone, as with `date -u` and in most containers.
 // If so, the true starts are BackupFile::utc_start. `files` must be ordered by start.
 bool AreNamedInUtc(const std::vector<BackupFile>& files, const Schedule& schedule);
@@ -22,13 +25,15 @@ double StartOfDatedBack(const BackupFile& file, const Schedule& schedule);
 
 // Besides the time, a file name may contain other parts that change: a version, a commit, a host or a container ID.
 // Each change would look like a database that is no longer backed up. This gives the files before and after a change
-// the same series and database. It recognises two cases:
+// the same series and database. It recognises these cases:
 //
 // - The names differ only in a version such as 2.7.4, and the old one was not written alongside the new one.
 // - The old name is overdue, and a new name began in exactly the run that it first missed. The two differ only in words
 //   with digits, or that run replaced all names.
+// - The name has changed with each run, and the new one has all its constant words.
+// - The database is the same, and one format ends before the other begins.
 //
-// Sizes are compared across a change unless more than words with digits differ, which may pair the wrong databases.
+// Sizes are compared across a change, unless several unrelated names are equally like the new one.
 void FollowRenames(std::vector<Item>& items, const Schedule& schedule, double now);
 
 // Compares the listing of the place with this index with the originals, including those that were deleted from the
@@ -58,6 +63,8 @@ class NewestRun {
 
   // Returns nothing if the primary place holds no file that has been checked.
   std::optional<LastRun> Result() const;
+  // The last valid file of the newest run that did not fail, or null. Files from `failing_since` on do not count.
+  const Item* LastSuccess(const Schedule& schedule, double failing_since) const;
   // The time to which the data could be restored from these places: the oldest of each database's newest backup.
   std::optional<double> RecoveryPoint(PlaceSet from) const;
   // The space that the next run may need: for each file, a tenth more than the largest of its last three.
@@ -74,6 +81,7 @@ class NewestRun {
  private:
   void FindMissingDatabase(const BackupOptions& options, double now);
   void FindRequiredBackups();
+  const Item* BrokenFile() const;
   bool IsRegular(const Item& item) const;
 
   const std::vector<Item>& items_;

@@ -39,6 +39,7 @@ void Backup::Configure(BackupOptions options) {
   held_wal_.reset();
   sources_.Configure(options_, options);
   files_.Configure(options.files);
+  acceptance_.Configure(options.files.sizes_accepted_until);
   // The sizes of pgBackRest's backups are judged when they are listed.
   const bool judges_anew = options.files.sizes_accepted_until != options_.files.sizes_accepted_until ||
                            options.files.min_ratio != options_.files.min_ratio;
@@ -56,6 +57,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
     ++saved_revision_;
   }
   last_step_ = now;
+  acceptance_.Observe(now.unix_seconds);
   sources_.Expect(options_, now);
   const Now end{evidence.end, now.Unix(evidence.end)};
   if (auto* place = std::get_if<PlaceLook>(&evidence.seen)) {
@@ -86,7 +88,7 @@ void Backup::Step(const BackupEvidence& evidence, const Now& now) {
 void Backup::ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& end) {
   if (look.info) {
     auto info = std::make_shared<PgbackrestInfo>(*look.info);
-    MarkSmallBackups(*info);
+    MarkSmallBackups(*info, end);
     look.info = std::move(info);
   }
   const std::optional<double> before = sources_.pgbackrest_success_at;
@@ -95,23 +97,29 @@ void Backup::ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& en
   if (look.info && look.info == sources_.pgbackrest.Last()) ReleaseHeldWal(begin);
 }
 
-void Backup::MarkSmallBackups(PgbackrestInfo& info) {
+void Backup::MarkSmallBackups(PgbackrestInfo& info, const Now& now) {
   const std::string& stanza = options_.pgbackrest->stanza;
   const UsualSize remembered = cluster_sizes_[stanza];
-  SizeComparison comparison(options_.files, remembered);
+  SizeComparison comparison(options_.files.min_ratio, remembered);
   for (PgbackrestBackup& backup : info.backups) {
     if (!backup.IsPresumedGood() || backup.database_bytes <= 0) continue;
-    backup.usual_bytes = comparison.Add(backup.start, backup.database_bytes);
-    if (backup.usual_bytes && IsCollapse(backup.database_bytes, *backup.usual_bytes, options_.files))
-      backup.data = {FileState::kTooSmall};
+    backup.shrink = comparison.Add({.name = backup.label,
+                                    .start = backup.start,
+                                    .size = {backup.database_bytes},
+                                    .is_accepted = acceptance_.Covers(backup.start, now.unix_seconds)});
+    if (backup.shrink && backup.shrink->is_collapse) backup.data = {FileState::kTooSmall};
   }
   saved_revision_ += comparison.result() != remembered;
   cluster_sizes_ = {{stanza, comparison.result()}};
 }
 
+Inventory Backup::CurrentInventory(const Now& now) const {
+  return TakeInventory(options_, sources_.primary(), files_, file_sizes_, acceptance_, sources_.Run(now), now);
+}
+
 void Backup::RememberUsualSizes(const Now& now) {
   if (sources_.primary() == nullptr) return;
-  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, file_sizes_, sources_.Run(now), now);
+  Inventory inventory = CurrentInventory(now);
   saved_revision_ += inventory.usual_sizes != file_sizes_;
   file_sizes_ = std::move(inventory.usual_sizes);
 }
@@ -234,18 +242,32 @@ std::vector<const BackupFile*> Backup::FilesToRead(const Now& now) const {
   return due.empty() ? again : due;
 }
 
+std::optional<BackupFile> Backup::NextToPreview(const Now& now) {
+  if (sources_.primary() == nullptr || options_.files.contents == Contents::kUnread) return std::nullopt;
+  auto may_preview = [&](const BackupFile& file) {
+    return files_.MayPreview(file, sources_.Run(now), now) && !NeedsDownload(file, options_);
+  };
+  if (std::ranges::none_of(sources_.primary()->files, may_preview)) return std::nullopt;
+  for (const BackupFile* file : FilesWorthPreviewing(CurrentInventory(now).items)) {
+    if (!may_preview(*file)) continue;
+    files_.BeginPreview(*file, now);
+    return *file;
+  }
+  return std::nullopt;
+}
+
 std::optional<BackupFile> Backup::NextToRead(const Now& now) {
   if (read_queue_.empty()) {
     read_queue_ = FilesToRead(now);
     std::reverse(read_queue_.begin(), read_queue_.end());
   }
-  return read_queue_.empty() ? std::nullopt : std::optional(*read_queue_.back());
+  return read_queue_.empty() ? NextToPreview(now) : std::optional(*read_queue_.back());
 }
 
 Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places) const {
   for (auto& place : sources_.places) places.push_back({place.Health(now), place.read_at(), place.Current(now)});
   const bool primary_is_current = !places.empty() && places[0].listing;
-  Inventory inventory = TakeInventory(options_, sources_.primary(), files_, file_sizes_, sources_.Run(now), now);
+  Inventory inventory = CurrentInventory(now);
   std::vector<Item>& items = inventory.items;
   for (Item& item : items) item.places[0] = item.listed && primary_is_current;
   for (std::size_t i = 1; i < places.size(); ++i) {
@@ -261,6 +283,7 @@ Inventory Backup::JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places)
 BackupSnapshot Backup::Snapshot(const Now& now) const {
   BackupSnapshot snapshot;
   snapshot.options = options_;
+  snapshot.is_acceptance_ahead = acceptance_.IsAhead(now.unix_seconds);
   snapshot.report_health = sources_.report.Health(now);
   snapshot.pgbackrest_health = sources_.pgbackrest.Health(now);
   snapshot.pgbackrest = sources_.pgbackrest.Current(now);
@@ -291,7 +314,7 @@ BackupSnapshot Backup::Snapshot(const Now& now) const {
 
 BackupHistory Backup::History() const {
   BackupHistory history{options_.name, watched_since_, {}, sources_.finished_report};
-  const Inventory inventory = TakeInventory(options_, nullptr, files_, file_sizes_, nullptr, last_step_);
+  const Inventory inventory = TakeInventory(options_, nullptr, files_, file_sizes_, acceptance_, nullptr, last_step_);
   for (auto item = inventory.items.rbegin(); item != inventory.items.rend(); ++item) {
     const bool is_recent = item->file->modified >= last_step_.unix_seconds - BackupHistory::kDaySeconds;
     if (is_recent || history.files.size() < BackupHistory::kMinFiles) history.files.push_back(item->Record());
@@ -306,6 +329,8 @@ std::string Backup::Save(const Now&) const {
                            {"watched_since", watched_since_},
                            {"pgbackrest_success_at", sources_.pgbackrest_success_at},
                            {"failed_run", EncodeFailure(FailureIn(sources_))},
+                           {"failing_since", sources_.failing_since},
+                           {"acceptance", acceptance_.Save()},
                            {"unchecked_since", unchecked_since_},
                            {"file_sizes", EncodeUsualSizes(file_sizes_)},
                            {"cluster_sizes", EncodeUsualSizes(cluster_sizes_)},
@@ -319,6 +344,8 @@ absl::Status Backup::Restore(const std::string& saved, const Now& now) {
   files_.known().Restore(json->view()["files"], json->view()["reader"].Integer().value_or(1));
   if (options_.pgbackrest) sources_.pgbackrest_success_at = json->view()["pgbackrest_success_at"].Number();
   unchecked_since_ = json->view()["unchecked_since"].Number();
+  sources_.failing_since = json->view()["failing_since"].Number();
+  acceptance_.Restore(json->view()["acceptance"]);
   file_sizes_ = DecodeUsualSizes(json->view()["file_sizes"]);
   cluster_sizes_ = DecodeUsualSizes(json->view()["cluster_sizes"]);
   sources_.saved_failure = DecodeFailure(json->view()["failed_run"]);

@@ -45,19 +45,21 @@ class Backup {
   // Grows when the listings may be out of date: a run has ended, WAL was deleted, or a deadline has passed.
   int looks_revision() const { return looks_revision_; }
   int targets_revision() const { return targets_revision_; }
-  int saved_revision() const { return saved_revision_; }
+  int saved_revision() const { return saved_revision_ + acceptance_.revision(); }
 
  private:
   void ObserveRun(const RunReport& run, const Now& end);
   void ObserveContents(const ContentsLook& look, const Now& end);
   void ObservePgbackrest(PgbackrestLook look, Instant begin, const Now& end);
-  void MarkSmallBackups(PgbackrestInfo& info);
+  void MarkSmallBackups(PgbackrestInfo& info, const Now& now);
   void RememberUsualSizes(const Now& now);
   void ObserveWal(const WalLook& look, const Now& end);
   void ReleaseHeldWal(Instant backups_listed_from);
   void WatchDeadlines(const Now& now);
   void RequestSaveIfDue(const Now& now);
   std::vector<const BackupFile*> FilesToRead(const Now& now) const;
+  std::optional<BackupFile> NextToPreview(const Now& now);
+  Inventory CurrentInventory(const Now& now) const;
   void RemoveNeedlessDownloads(std::vector<const BackupFile*>& files, const Now& now) const;
   // Runs the steps that concern single files, and fills in `places`.
   Inventory JudgeFiles(const Now& now, std::vector<PlaceSnapshot>& places) const;
@@ -65,6 +67,7 @@ class Backup {
   BackupOptions options_;
   Sources sources_;
   FileTracker files_;
+  Acceptance acceptance_;
   UsualSizes file_sizes_;
   UsualSizes cluster_sizes_;  // By the stanza of pgBackRest.
   // Points into the primary listing, with the next file last. It spares a search through all files after each read.

@@ -109,7 +109,8 @@ TEST_F(FolderTest, AFailedListingNamesItsCause) {
 TEST_F(FolderTest, ReadingAFileYieldsItsFinding) {
   Write("good.sql.gz", Gzip(Dump()));
   Write("half.sql.gz", Gzip(Dump().substr(0, 9000)));
-  EXPECT_EQ(Read("good.sql.gz"), (Finding{FileState::kValid, static_cast<std::int64_t>(Dump().size()), {}}));
+  EXPECT_EQ(Read("good.sql.gz"),
+            (Finding{.state = FileState::kValid, .contents_bytes = std::ssize(Dump()), .data_bytes = 19782}));
   EXPECT_EQ(Read("half.sql.gz"), (Finding{FileState::kIncomplete, 9000, {}}));
 }
 

@@ -46,9 +46,9 @@ class SizesTest : public testing::Test {
 
 TEST_F(SizesTest, TheTextAndTheAlertHaveBothSizes) {
   Run({2'200'000});
-  for (const auto& [bytes, alert] : {std::pair(440'000, "BackupNeedsAttention"), std::pair(390, "BackupFailed")}) {
+  for (const auto& [bytes, alert] : {std::pair(440'000, "BackupDataMayBeLost"), std::pair(390, "BackupFailed")}) {
     EXPECT_EQ(Run({bytes}), alert);
-    const std::string sizes = "from " + BytesInWords(2'200'000) + " to " + BytesInWords(bytes);
+    const std::string sizes = "from " + BytesInWords(5 * 2'200'000) + " to " + BytesInWords(5 * bytes) + " unpacked";
     EXPECT_THAT(w_.Card(hour_).rows, Contains(Pair(testing::_, HasSubstr(sizes))));
     EXPECT_THAT(w_.Show(hour_).All("ha_cause_info").at(0).labels.at("is"), HasSubstr(sizes));
   }

@@ -73,7 +73,8 @@ TEST(BackupPage, ManyHealthyBackupsAreSummarised) {
   const Report report = BackupsPage(boards, nullptr).Describe(HourNow(6.5));
   EXPECT_EQ(report.now.title, "4 of 40 backups need attention");
   EXPECT_THAT(report.now.lead, HasSubstr("The backup of b37 failed"));
-  EXPECT_THAT(report.now.rows, testing::Contains(testing::Pair("Also", "b7, b17 and b27 need attention.")));
+  for (const char* name : {"b7", "b17", "b27"})
+    EXPECT_THAT(report.now.rows, testing::Contains(testing::Pair(name, HasSubstr("is truncated"))));
   EXPECT_EQ(report.next.title, "These could not be restored: b37");
   ASSERT_EQ(report.next.rows.size(), 5u);
   EXPECT_EQ(report.next.rows[0].first, "b37");

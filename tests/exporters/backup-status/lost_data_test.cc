@@ -1,0 +1,285 @@
+// A loss of data shows whatever else changes in the job, and lasts until it is repaired or accepted.
+#include <gmock/gmock.h>
+
+#include "exporters/backup-status/eyes/contents.h"
+#include "exporters/backup-status/listed_file.h"
+#include "tests/exporters/backup-status/archives.h"
+#include "tests/exporters/backup-status/dumps.h"
+#include "tests/exporters/backup-status/replay.h"
+
+namespace lost_data_test {
+
+constexpr char kPage[] = "BackupFailed";
+constexpr char kTicket[] = "BackupDataMayBeLost";
+constexpr char kDaily[] = "schedule: {every: 1d}, ";
+constexpr std::int64_t kFull = 1'000'000;
+constexpr double kSecond = 1.0 / 3600;
+
+struct Written {
+  std::string name;  // An @ stands for the time, and a # for a part that is new each time.
+  std::int64_t data_bytes = kFull;
+  std::int64_t schema_bytes = 1000;
+  int compression = 5;
+  FileState state = FileState::kValid;
+};
+using Files = std::vector<Written>;
+
+class Job {
+ public:
+  explicit Job(const std::string& keys = kDaily) : w(Config(keys)) {}
+  static std::string Config(const std::string& keys) {
+    return "backups: [{name: a, time_zone: UTC, " + keys +
+           "files: {names: '**'}, places: [{name: disk, directory: /b}]}]";
+  }
+
+  void Write(const Files& run) {
+    for (const Written& written : run) {
+      hour += 2 * kSecond;
+      const double end = std::round(HourNow(hour).unix_seconds);
+      std::string name = written.name;
+      name.replace(name.find('@'), 1, std::to_string(std::llround(end)));
+      if (const auto at = name.find('#'); at != name.npos) name.replace(at, 1, "e" + std::to_string(files.size()));
+      const std::int64_t bytes = written.data_bytes + written.schema_bytes;
+      files.push_back(ListedFile(name, bytes / written.compression, end, name, {}));
+      findings_[name] = {.state = written.state, .contents_bytes = files.back().bytes};
+      if (written.state == FileState::kValid)
+        findings_[name] = {.state = written.state, .contents_bytes = bytes, .data_bytes = written.data_bytes};
+    }
+  }
+
+  // Returns the alert after that time, which must be the same after a restart.
+  std::string After(double hours) {
+    hour += hours;
+    const std::string alert = Poll();
+    const std::string state = w.backup.Save(HourNow(hour));
+    w.backup = Backup(w.backup.options());
+    EXPECT_TRUE(w.backup.Restore(state, HourNow(hour)).ok());
+    EXPECT_EQ(Poll(), alert);
+    return alert;
+  }
+
+  std::string Nights(int count, const Files& run, double hours_after = 0.1) {
+    std::string alert;
+    for (int night = 0; night < count; ++night) {
+      hour = 24 * (std::floor(hour / 24) + 1);
+      Write(run);
+      alert = After(hours_after);
+    }
+    return alert;
+  }
+
+  void AcceptUntil(double until_hour) {
+    BackupOptions options = w.backup.options();
+    options.files.sizes_accepted_until = HourNow(until_hour).unix_seconds;
+    w.backup.Configure(options);
+  }
+  std::optional<double> LastSuccess() const { return w.Show(hour).Get("backup_last_success_timestamp_seconds"); }
+
+  Watched w;
+  std::vector<BackupFile> files;
+  double hour = 0;
+
+ private:
+  std::string Poll() {
+    w.Post(hour, ReportLook{});
+    w.List(hour, "disk", files);
+    while (const auto file = w.backup.NextToRead(HourNow(hour)))
+      w.Post(hour, ContentsLook{*file, findings_.at(file->name)});
+    return w.Card(hour).runbook;
+  }
+
+  std::map<std::string, Finding> findings_;
+};
+
+TEST(LostData, ShowsAtOnceUnderANewFormatOrAChangingName) {
+  for (const char* schedule : {kDaily, ""})
+    for (const auto& [before, after] : {std::pair("shop_@.sql.gz", "shop_@.sql.zst"),
+                                        {"shop_@.sql.gz", "shop-@.dump"},
+                                        {"shop_@.sql", "daily/shop_@.zip"},
+                                        {"shop_@-#.sql", "shop_@-#.dump"},
+                                        {"shop_@-#.sql", "shop_@-cdfa.sql"}})
+      for (const std::int64_t bytes : {kFull, std::int64_t{0}}) {
+        SCOPED_TRACE(std::string(schedule) + after);
+        Job job(schedule);
+        const Written other{"wiki_@-#.sql", kFull / 50};
+        ASSERT_EQ(job.Nights(5, {{.name = before, .compression = 1}, other}), "");
+        EXPECT_EQ(job.Nights(1, {{.name = after, .data_bytes = bytes, .compression = 30}, other}, 15 * kSecond),
+                  bytes ? "" : kPage);
+        EXPECT_EQ(job.After(3), bytes ? "" : kPage);
+        job.Write({{after}});
+        EXPECT_EQ(job.After(15 * kSecond), "");
+      }
+}
+
+TEST(LostData, UnderANewNameIsATicketUntilTheOldNameIsOverdue) {
+  for (const char* schedule : {kDaily, ""}) {
+    Job job(schedule);
+    job.Nights(4, {{"orders_@.sql"}});
+    EXPECT_EQ(job.Nights(1, {{"shop_@.sql", 0}}, 15 * kSecond), kTicket);
+    EXPECT_EQ(job.After(2), kPage);
+    EXPECT_EQ(job.Nights(9, {{"shop_@.sql", 0}}), kPage);
+    EXPECT_EQ(job.Nights(1, {{"shop_@.sql"}}), "");
+  }
+}
+
+TEST(LostData, DatabasesThatAreRenamedTogetherKeepTheirOwnSizes) {
+  for (const std::int64_t bytes : {kFull, kFull / 50}) {
+    Job job;
+    job.Nights(4, {{"old_shop_@.sql"}, {"old_wiki_@.sql", kFull / 50}});
+    EXPECT_EQ(job.Nights(1, {{"new_wiki_@.sql", kFull / 50}, {"new_shop_@.sql", bytes}}, 2),
+              bytes == kFull ? "" : kPage);
+  }
+}
+
+TEST(LostData, AFurtherSmallFileIsNoLoss) {
+  const Written dump{"shop1_@.dump"};
+  for (const char* name : {"wiki_@.dump", "shop2_@.dump", "shop1_@.sql", "schema/shop1_@.dump"})
+    for (const Files& run : {Files{dump, {name, 0}}, Files{{name, 0}, dump}}) {
+      Job job;
+      job.Nights(4, {dump});
+      for (int night = 0; night < 3; ++night) EXPECT_EQ(job.Nights(1, run) + job.After(9), "") << name;
+    }
+}
+
+TEST(LostData, IsNotHiddenByALargeSchema) {
+  Job job;
+  job.Nights(4, {{"shop_@.dump", kFull, 5 * kFull}});
+  EXPECT_EQ(job.Nights(1, {{"shop_@.dump", 0, 5 * kFull}}), kPage);
+}
+
+TEST(LostData, AFewRowsMayComeAndGo) {
+  Job job;
+  job.Nights(4, {{"queue_@.dump", 500}});
+  EXPECT_EQ(job.Nights(1, {{"queue_@.dump", 0}}), "");
+}
+
+TEST(LostData, AnOpaqueNewFormatMayBeCompressed) {
+  Job job;
+  auto opaque = [](const char* name, std::int64_t bytes, int compression) {
+    return Files{{.name = name, .data_bytes = bytes, .compression = compression, .state = FileState::kNotCheckable}};
+  };
+  job.Nights(4, opaque("shop_@.sql.age", kFull, 1));
+  EXPECT_EQ(job.Nights(1, opaque("shop_@.sql.gz.age", 0, 12)), kPage);
+  EXPECT_EQ(job.Nights(2, opaque("shop_@.sql.gz.age", kFull, 12)), "");
+}
+
+TEST(LostData, TheSizeFromBeforeAnImportIsNoCollapse) {
+  auto alert_after = [](std::int64_t before, int large_nights, std::int64_t after) {
+    Job job;
+    job.Nights(8, {{"shop_@.sql", before, 50'000}});
+    job.Nights(large_nights, {{"shop_@.sql", 20 * kFull, 50'000}});
+    return job.Nights(2, {{"shop_@.sql", after, 50'000}});
+  };
+  EXPECT_EQ(alert_after(kFull, 3, kFull), "");
+  EXPECT_EQ(alert_after(kFull, 14, kFull), kTicket);
+  EXPECT_EQ(alert_after(kFull, 40, kFull), kPage);
+  EXPECT_EQ(alert_after(kFull, 3, 0), kPage);
+  EXPECT_EQ(alert_after(0, 3, 0), kPage);
+}
+
+TEST(LostData, OutlastsABackupOfAnotherDatabase) {
+  Job job;
+  job.Nights(4, {{"shop_@.sql"}, {"wiki_@.sql"}});
+  ASSERT_EQ(job.Nights(1, {{"shop_@.sql", 0}, {"wiki_@.sql"}}), kPage);
+  job.Write({{"wiki_@.sql"}});
+  EXPECT_EQ(job.After(0.1), kPage);
+}
+
+TEST(LostData, OneAcceptanceHoldsInAllFoldersOfThatDatabase) {
+  Job job;
+  const Written wiki{"daily/wiki_@.sql"};
+  const Written purged{"daily/shop_@.sql", kFull / 20};
+  job.Nights(3, {{purged.name}, {"weekly/shop_@.sql"}, {"monthly/shop_@.sql"}, wiki});
+  ASSERT_EQ(job.Nights(1, {purged, wiki}), kPage);
+  job.AcceptUntil(job.hour);
+  EXPECT_EQ(job.After(0), "");
+  job.w.backup.Configure(OptionsFrom(Job::Config(kDaily)));
+  EXPECT_EQ(job.Nights(1, {purged, wiki, {"weekly/shop_@.sql", kFull / 20}}), "");
+  EXPECT_EQ(job.Nights(1, {purged, wiki, {"monthly/shop_@.sql", 0}}), kPage);
+  EXPECT_EQ(job.Nights(1, {purged, wiki, {"monthly/shop_@.sql", kFull / 20}}), "");
+  EXPECT_EQ(job.Nights(1, {purged, {wiki.name, kFull / 20}}), kPage);
+}
+
+TEST(LostData, CannotBeAcceptedInAdvance) {
+  Job job;
+  job.Nights(3, {{"shop_@.sql"}});
+  job.AcceptUntil(job.hour + 30);
+  EXPECT_EQ(job.After(0), "BackupNeedsAttention");
+  EXPECT_TRUE(job.w.Show(job.hour).Has("ha_cause_info", {{"cause", "acceptance_ahead"}}));
+  EXPECT_EQ(job.Nights(1, {{"shop_@.sql", 0}}), kPage);
+  EXPECT_EQ(job.After(10), kPage);
+  EXPECT_FALSE(job.w.Show(job.hour).Has("ha_cause_info", {{"cause", "acceptance_ahead"}}));
+}
+
+TEST(LostData, AFileThatContinuesAfterAPreviewLeavesNoFault) {
+  Job job;
+  job.Nights(3, {{"shop_@.sql"}});
+  EXPECT_EQ(job.Nights(1, {{.name = "shop_@.sql", .data_bytes = 0, .state = FileState::kTruncated}}, 15 * kSecond), "");
+  job.Write({{"shop_@.sql", 0}});
+  ASSERT_EQ(job.After(15 * kSecond), kPage);
+  job.files.back().version = "longer";
+  job.files.back().modified += 15;
+  EXPECT_EQ(job.After(kSecond), "");
+}
+
+TEST(LostData, AFileOfTheUsualSizeIsReadOnlyOnce) {
+  Job job;
+  job.Nights(3, {{"shop_@.sql"}});
+  job.Nights(1, {{"shop_@.sql"}}, 15 * kSecond);
+  EXPECT_TRUE(job.w.Show(job.hour).Is("backup_newest_file_state", {{"state", "writing"}}, 1));
+}
+
+// Version 0.5.0 knew a full dump and then an empty one. The rotation has deleted both.
+TEST(LostData, ABaselineOfAnEarlierReleaseIsComparedLikeWithLike) {
+  constexpr char kState[] = R"({"version":1,"reader":4,
+    "file_sizes":[["shop_.sql.gz",1699833600000,1699833600000,1699833600000,200000,200000]],
+    "files":[["shop_1699920000.sql.gz","b",200,1699920000000,1699920000000,"valid",1000],
+             ["shop_1699833600.sql.gz","a",200000,1699833600000,1699833600000,"valid",1001000]]})";
+  for (const auto& [bytes, compression, alert] : {std::tuple(kFull, 80, ""), {kFull / 5, 1, kTicket}, {0, 5, kPage}}) {
+    Job job;
+    ASSERT_TRUE(job.w.backup.Restore(kState, HourNow(1)).ok());
+    EXPECT_EQ(job.w.Card(1).runbook, kPage);
+    EXPECT_EQ(job.Nights(2, {{.name = "shop_@.sql.gz", .data_bytes = bytes, .compression = compression}}), alert);
+  }
+}
+
+TEST(LastSuccess, IsNoRunInWhichADatabaseFailed) {
+  const Written shop{"shop_@.sql"}, wiki{"wiki_@.sql"}, cut{.name = shop.name, .state = FileState::kTruncated};
+  for (const Files& run : {Files{cut, wiki}, Files{wiki, cut}, Files{wiki}, Files{{shop.name, 0}, wiki}}) {
+    Job job;
+    job.Nights(4, {shop, wiki});
+    const double good = job.files.back().modified;
+    job.Nights(1, {shop, {wiki.name, 0}});
+    ASSERT_EQ(job.Nights(3, run, 2), kPage);
+    EXPECT_EQ(job.LastSuccess(), good);
+    job.Write({shop});
+    EXPECT_EQ(job.After(0.1), "");
+    EXPECT_EQ(job.LastSuccess(), job.files.back().modified);
+  }
+}
+
+TEST(LastSuccess, IsNoRunThatReportedAFailureAfterAValidFile) {
+  Job job;
+  job.Nights(3, {{"shop_@.sql"}});
+  const double good = job.files.back().modified;
+  for (const int exit_code : {1, 1, 0}) {
+    job.Nights(1, {{"shop_@.sql"}});
+    const double end = job.files.back().modified;
+    job.w.Run(job.hour, {.started = end - 2, .finished = end, .exit_code = exit_code});
+    EXPECT_EQ(job.LastSuccess(), exit_code == 0 ? end : good);
+  }
+}
+
+TEST(DataSize, IsThatOfTheRowsInEachContainer) {
+  const std::string dump = Dump();
+  const auto rows = static_cast<double>(dump.find("\\.\n") - dump.find("stdin;"));
+  for (const auto& [name, bytes] : Members{{"a.sql", dump},
+                                           {"a.zip", Zipped({{"a.sql", dump}})},
+                                           {"a.tar", Tarred({{"a.zip", Zipped({{"a.sql", dump}})}})}}) {
+    ContentsCheck check(name, Contents::kAuto);
+    for (std::size_t at = 0; at < bytes.size(); at += 13) check.Add(std::string_view(bytes).substr(at, 13));
+    EXPECT_NEAR(static_cast<double>(check.Finish().data_bytes.value_or(0)), rows, 10) << name;
+  }
+}
+
+}  // namespace lost_data_test

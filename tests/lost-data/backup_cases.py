@@ -1,0 +1,175 @@
+"""Real dumps of PostgreSQL in a folder. The exporter has its default settings, and no run reports its end."""
+import functools
+import os
+import re
+import threading
+import time
+import uuid
+from typing import Sequence
+
+from rig.postgres import Postgres
+from table import ANY_TIME, Store, Table
+from trial import Trial
+
+DAY_SECONDS = 86400
+SETTLED = 0.005  # So many days ago, a file is old enough to be read whatever its size.
+ROWS = 5000
+TICKET = "BackupDataMayBeLost"
+GZIP, ZSTD, CUSTOM = ("| gzip", ".sql.gz"), ("| zstd -q", ".sql.zst"), ("-Fc", ".dump")
+FORMATS = [("-Ft", ".tar"), ("--column-inserts", ".sql"), ("-Fc -Z0", ".dump"), CUSTOM,
+           (">$PGDATABASE.sql; python3 -m zipfile -c $PGDATABASE.zip $PGDATABASE.sql; cat $PGDATABASE.zip", ".zip"), ZSTD]
+SERVERS: list[Postgres] = []  # The cases share one, and each has a database in it.
+SERVER_LOCK = threading.Lock()
+
+
+class Dumps(Store):
+    """A nightly job, whose next run is due now."""
+    PAGE = "BackupFailed"
+    TICKET = "BackupNeedsAttention"
+    OBSERVATION = "it has shrunk from"
+    ACCEPTANCE = "SENTINEL_ACCEPT_SIZES_UNTIL"
+
+    def __init__(self, trial: Trial, form: tuple[str, str] = GZIP, names: Sequence[str] = ("orders_{time}",), tables: int = 0,
+                 import_nights: int = 0) -> None:
+        super().__init__(trial)
+        self.form, self.names, self.database = form, names, trial.name
+        with SERVER_LOCK:
+            if not SERVERS:
+                SERVERS.append(Postgres(trial.machine("db", "postgres")))
+            self.server = SERVERS[0]
+            self.server.sql(f'create database "{self.database}"')
+        self.folder = self.server.host.path(self.database)
+        self.sql = functools.partial(self.server.sql, dbname=self.database)
+        self.fill("orders", ROWS)
+        for number in range(tables):
+            self.sql(f"create table t{number} (id serial primary key, name text unique)")
+        for days_ago in range(4 + import_nights, 0, -1):
+            if days_ago == import_nights:
+                self.fill("import", 20 * ROWS)
+            self.back_up(days_ago)
+        trial.watch(None, [f"BACKUP_DIRECTORY={self.folder}", "BACKUP_FILES=**"])
+
+    def shell(self, script: str) -> None:
+        self.server.host.run("env", f"PGHOST={self.server.address}", "PGUSER=postgres", f"PGDATABASE={self.database}",
+                             "bash", "-eo", "pipefail", "-c", script)
+
+    def fill(self, table: str, rows: int) -> None:
+        self.sql(f"create table {table} as select n, md5(n::text) from generate_series(1, {rows}) n")
+
+    def back_up(self, days_ago: float = 0) -> None:
+        start = int(time.time() - days_ago * DAY_SECONDS)
+        options, ending = self.form
+        for name in self.names:
+            path = f"{self.folder}/{name.format(time=start, uuid=uuid.uuid4())}{ending}"
+            self.shell(f"mkdir -p {os.path.dirname(path)}; (pg_dump {options}) >{path}")
+            if days_ago:
+                os.utime(path, (start, start))
+
+    def lose(self, rows: int = ROWS) -> None:
+        self.sql(f"delete from orders where n <= {rows}")
+        self.back_up()
+
+    def do_routine_work(self) -> None:
+        self.form = ZSTD
+        self.lose(ROWS // 3)
+
+    def repair(self) -> None:
+        file = max(name for name in os.listdir(self.folder) if os.path.getmtime(f"{self.folder}/{name}") < time.time() - DAY_SECONDS / 2)
+        if self.trial.exporter.pid:
+            self.trial.advice(re.escape(file))
+        copy, create, from_sql, from_custom, exchange = re.findall(r"^ {7}(\S.*)", self.trial.runbook("procedures/restore-dump"), re.M)
+        script = "\n".join([copy, create, from_custom if file.endswith(".dump") else from_sql, exchange])
+        for word, value in {"FOLDER": self.folder, "FILE": file, "OWNER": "postgres", "DATABASE": self.database}.items():
+            script = script.replace(word, value)
+        with SERVER_LOCK:
+            self.shell('unset PGDATABASE; sudo() { "${@:3}"; }\n' + script)  # The shell already runs as postgres.
+            self.server.sql("drop database damaged")
+        assert self.sql("select count(*) from orders") == [(ROWS,)], "the data is not back"
+        self.back_up()
+
+    def expect_page_until_repair(self) -> None:
+        self.lose()
+        self.trial.expect_page(self.PAGE, self.OBSERVATION)
+        self.repair()
+        self.trial.expect_end()
+
+
+TABLE = Table("backup-status", "backup", Dumps)
+
+
+@TABLE.add
+def lost_with_new_compression(trial: Trial) -> None:
+    dumps = Dumps(trial)
+    dumps.form = ZSTD
+    dumps.expect_page_until_repair()
+
+
+@TABLE.add
+def lost_with_new_format(trial: Trial) -> None:
+    dumps = Dumps(trial)
+    dumps.form = CUSTOM
+    dumps.expect_page_until_repair()
+
+
+@TABLE.add
+def lost_with_uuid(trial: Trial) -> None:
+    dumps = Dumps(trial, names=["orders_{time}-{uuid}"])
+    dumps.names = ["orders_{time}-1b9d6bcd-cdfa-4b2d-9b5d-ab8dfbbd4bed"]
+    dumps.lose()
+    trial.expect_page(dumps.PAGE, dumps.OBSERVATION)
+
+
+@TABLE.add
+def lost_with_new_name(trial: Trial) -> None:
+    """Until the old name is overdue, the new one may be that of another database."""
+    dumps = Dumps(trial)
+    dumps.names = ["shop_{time}"]
+    dumps.lose()
+    trial.expect_ticket(TICKET, "has shrunk from")
+
+
+@TABLE.add
+def lost_among_many_tables(trial: Trial) -> None:
+    Dumps(trial, CUSTOM, tables=150).expect_page_until_repair()
+
+
+@TABLE.add
+def mostly_lost(trial: Trial) -> None:
+    dumps = Dumps(trial)
+    dumps.lose(ROWS * 3 // 4)
+    trial.expect_ticket(TICKET, "has shrunk from")
+    dumps.repair()
+    trial.expect_end()
+
+
+@TABLE.add
+def same_data_in_each_format(trial: Trial) -> None:
+    """Each database changes from one format to the next."""
+    dumps = Dumps(trial, tables=50)
+    for days_ago, forms in ((1, FORMATS[:-1]), (SETTLED, FORMATS[1:])):
+        for letter, dumps.form in zip("vwxyz", forms):
+            dumps.names = [letter + "_{time}"]
+            dumps.back_up(days_ago)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def import_dropped(trial: Trial) -> None:
+    dumps = Dumps(trial, import_nights=3)
+    dumps.sql("drop table import")
+    dumps.back_up(SETTLED)
+    trial.expect_quiet()
+
+
+@TABLE.add
+def accepted_for_all_folders(trial: Trial) -> None:
+    names = [folder + "/orders_{time}" for folder in ("daily", "weekly", "monthly")]
+    dumps = Dumps(trial, names=names)
+    dumps.names = names[:1]
+    dumps.lose()
+    trial.expect_page(dumps.PAGE, dumps.OBSERVATION)
+    trial.set_variable(trial.advice(f"{dumps.ACCEPTANCE}={ANY_TIME}"))
+    trial.expect_end()
+    dumps.names = names[1:]
+    dumps.back_up()
+    trial.expect_quiet(60)
