@@ -281,7 +281,7 @@ groups:
             "who" }}{{ end }}{{ end }}
           description: >-
             Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right
-            before you run the sync, or list an intended difference under accept_differences.
+            before you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeConfigDrift.md{{ end }}
           dashboard_url: >-

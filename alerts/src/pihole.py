@@ -243,7 +243,7 @@ RULES: list[Rule] = [
             }}: {{ first . | label "who" }}{{ end }}{{ end }}""",
         description="""
             Clients may get other responses from this Pi-hole than from the reference. Check that the reference is right before
-            you run the sync, or list an intended difference under accept_differences.""",
+            you run the sync, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).""",
         dashboard=HEALTH),
 
     alert(

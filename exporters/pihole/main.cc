@@ -1,6 +1,7 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
 #include "common/endpoint/host_port.h"
+#include "exporters/pihole/advised_keys.h"
 #include "exporters/pihole/groups.h"
 #include "exporters/pihole/usual_exporter.h"
 
@@ -8,17 +9,16 @@ namespace {
 
 // What `docker run -e` gives: addresses, with the port of the web interface if need be, or its URL.
 std::string FromVariables() {
-  std::vector<std::string> all;
+  std::vector<NamedPihole> all;
   for (auto& address : Listed("PIHOLE_ADDRESS")) {
     const std::string scheme = address.starts_with("https://") ? "https://" : "http://";
     const int usual = scheme == "https://" ? 443 : 80;
     const auto web = ParseHostPort(address.find("://") == address.npos ? address : HostPortOf(address), usual);
     const std::string host = web.ok() ? web->host : address;
     const std::string url = scheme + (web.ok() && web->port != usual ? ToText(*web) : Bracketed(host));
-    all.push_back(MapOf({"name: " + Quoted(host), "dns: " + Quoted(host),
-                         MapOf("api", {"url: " + Quoted(url), GivenSecret("password", "PIHOLE_PASSWORD")})}));
+    all.push_back({.name = host, .dns = host, .url = url, .api = {GivenSecret("password", "PIHOLE_PASSWORD")}});
   }
-  return ListOf("piholes", all);
+  return PiholeConfigurationOf(all);
 }
 
 }  // namespace
@@ -31,5 +31,6 @@ int main(int argc, char** argv) {
                 {"PIHOLE_PASSWORD", "the web interface's password or an app password; or PIHOLE_PASSWORD_FILE"}},
                FromVariables};
   exporter.replaces = EkoExporter();
+  exporter.advised_keys = PiholeAdvisedKeys();
   return Main(exporter, argc, argv);
 }

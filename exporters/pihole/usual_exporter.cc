@@ -8,37 +8,26 @@
 #include "common/endpoint/host_port.h"
 #include "common/scrape/probe_set.h"
 #include "common/text/strings.h"
+#include "exporters/pihole/advised_keys.h"
 
 namespace {
 
-// A variable has one value for all Pi-holes, or one for each, of which some may be empty. Any other number of commas
-// belongs to the value, as in a password.
-std::string ValueForPihole(const char* variable, std::size_t index, std::size_t piholes, const std::string& or_else) {
-  const std::vector<std::string> filled = Listed(variable);
-  if (filled.empty()) return or_else;
-  if (filled.size() == piholes) return filled[index];
-  const std::string_view whole = std::getenv(variable);
-  const std::vector<std::string_view> values = Split(whole, ',');
-  if (values.size() != piholes) return std::string(whole);
-  return Trim(values[index]).empty() ? or_else : std::string(Trim(values[index]));
-}
-
 // The next three variables may be meant for another program, so a value that does not fit only causes a warning.
 
-std::string TimeoutEntry(std::vector<std::string>& warnings) {
+std::string EkoTimeout(std::vector<std::string>& warnings) {
   constexpr Duration kDefault = std::chrono::seconds(5);
   constexpr Duration kShortest = std::chrono::milliseconds(50);
   constexpr Duration kLongest = std::chrono::seconds(30);
   const absl::StatusOr<Duration> given = IsSet("TIMEOUT") ? ParseDuration(std::getenv("TIMEOUT")) : kDefault;
   const Duration timeout = std::clamp(given.value_or(kDefault), kShortest, kLongest);
-  const std::string text = absl::StrCat(std::chrono::round<std::chrono::milliseconds>(timeout).count(), "ms");
+  std::string text = absl::StrCat(std::chrono::round<std::chrono::milliseconds>(timeout).count(), "ms");
   if (!given.ok() || *given != timeout) warnings.push_back("TIMEOUT is not between 50ms and 30s: using " + text);
-  return "timeout: " + text;
+  return text;
 }
 
-std::string TlsEntry() {
+bool SkipsVerification() {
   const std::string skips = AsciiLower(VariableText("SKIP_TLS_VERIFICATION"));
-  return skips == "true" || skips == "t" || skips == "1" ? "tls: {verify: none}" : "";
+  return skips == "true" || skips == "t" || skips == "1";
 }
 
 std::string PasswordFileEntry(std::vector<std::string>& warnings) {
@@ -53,9 +42,9 @@ absl::StatusOr<UsualConfiguration> EkoConfiguration() {
   std::vector<std::string> hosts = Listed("PIHOLE_HOSTNAME");
   if (hosts.empty()) hosts = {"127.0.0.1"};
   UsualConfiguration configuration;
-  const std::string timeout = TimeoutEntry(configuration.warnings);
+  const std::string timeout = EkoTimeout(configuration.warnings);
   const std::string password_file = PasswordFileEntry(configuration.warnings);
-  std::vector<std::string> piholes;
+  std::vector<NamedPihole> piholes;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const auto value = [&](const char* variable, const std::string& or_else = "") {
       return ValueForPihole(variable, i, hosts.size(), or_else);
@@ -66,15 +55,19 @@ absl::StatusOr<UsualConfiguration> EkoConfiguration() {
     const std::string url = std::string(Trim(value("PIHOLE_PROTOCOL", "http"))) + "://" + address;
     const std::string token = value("PIHOLE_API_TOKEN");
     const std::string password = value("PIHOLE_PASSWORD", password_file.empty() ? token : "");
-    const std::string api =
-        MapOf("api", {"url: " + Quoted(url), password.empty() ? password_file : "password: " + Quoted(password),
-                      token.empty() ? "" : "token: " + Quoted(token), timeout, TlsEntry(), "drop_in: true"});
+    const std::vector<std::string> api = {password.empty() ? password_file : "password: " + Quoted(password),
+                                          token.empty() ? "" : "token: " + Quoted(token), "drop_in: true"};
     // The name becomes the label `hostname`, which has to tell the containers of one host apart.
     const std::string name = std::ranges::count(hosts, host) > 1 ? address : host;
-    piholes.push_back(MapOf({"name: " + Quoted(name), "dns: " + Quoted(host), api}));
+    piholes.push_back({.name = name,
+                       .dns = host,
+                       .url = url,
+                       .timeout = timeout,
+                       .skips_verification = SkipsVerification(),
+                       .api = api});
     configuration.targets.push_back(std::string(kUsualPortOnly) + name);
   }
-  configuration.yaml = ListOf("piholes", piholes);
+  configuration.yaml = PiholeConfigurationOf(piholes);
   return configuration;
 }
 

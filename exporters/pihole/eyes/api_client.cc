@@ -48,7 +48,7 @@ absl::Status ApiClient::Explained(const Request& request, const absl::Status& st
                                 (options_.drop_in ? " (see TIMEOUT or api.timeout)" : " (see api.timeout)"));
   if (absl::IsPermissionDenied(status))
     return absl::PermissionDeniedError(std::string(status.message()) +
-                                       " (a Pi-hole has its own CA: configure it as tls: {ca_file: ...})");
+                                       " (a Pi-hole has its own CA: configure it as tls: {ca_file: ...} or SENTINEL_API_TLS_CA_FILE)");
   if (!absl::IsUnavailable(status) || state_ == ApiState::kUnreachable) return status;
   const char* hint = state_ == ApiState::kTlsError
                          ? " (no TLS on that port: try http://, and check that webserver.acl allows this host)"
@@ -94,10 +94,11 @@ absl::Status ApiClient::Refusal(const Request& request, const HttpReply& reply) 
       return absl::FailedPreconditionError(
           what + ", a redirect: " +
           (options_.url.starts_with("http:")
-               ? "configure the URL with https:// and the same host; if that leads to a login page, another program "
+               ? "configure the URL (SENTINEL_API_URL) with https:// and the same host; if that leads to a login page, another program "
                  "serves that address"
-               : "configure the URL that it leads to"));
-    case ApiState::kAuthFailed: return absl::UnauthenticatedError(what + ", access denied (a reverse proxy may need basic_auth or headers)");
+               : "configure the URL that it leads to (SENTINEL_API_URL)"));
+    case ApiState::kAuthFailed: return absl::UnauthenticatedError(what + ", access denied (a reverse proxy may need basic_auth or headers: "
+        "SENTINEL_API_BASIC_AUTH_USER and SENTINEL_API_BASIC_AUTH_PASSWORD, or SENTINEL_API_HEADERS)");
     case ApiState::kSeatsExhausted:
       return absl::UnavailableError(what + ": all API sessions are in use");
     case ApiState::kRateLimited:

@@ -90,7 +90,7 @@ absl::Status ApiSession::Login(bool totp, const Deadline& deadline) {
   refused_ = password.ok() ? *password : "";
   if (!password.ok()) return Deny(ApiState::kAuthFailed, std::string(password.status().message()));
   if (password->empty())
-    return Deny(ApiState::kAuthFailed, "requires a password: set password_file");
+    return Deny(ApiState::kAuthFailed, "requires a password: set password_file or PIHOLE_PASSWORD");
   ApiClient::Request request{.method = "POST", .path = "/api/auth",
                              .json = JsonValue(JsonObject{{"password", *password}}).text()};
   auto reply = client_.Ask(request, deadline);

@@ -20,7 +20,7 @@ absl::Status StatusOf(const std::vector<DnsOutcome>& outcomes) {
     if (first.ok()) first = outcome.answer.status();
   }
   if (!absl::IsDeadlineExceeded(first)) return first;
-  return Reworded(first, std::string(first.message()) + " (see the timeout of the probes)");
+  return Reworded(first, std::string(first.message()) + " (see the timeout of the probes, or SENTINEL_PROBES_TIMEOUT)");
 }
 
 // Whether a question that no cache can answer failed.

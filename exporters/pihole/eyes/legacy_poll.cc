@@ -79,7 +79,7 @@ absl::Status LegacyPoll::Poll(const Deadline& deadline, ApiSnapshot& snapshot) {
   auto json = Json::Parse(reply->body);
   if (!json.ok() && reply->body.find("Failed Host Check") != std::string::npos)
     return fail(ApiState::kBadResponse,
-                absl::DataLossError("it does not know the name " + host_ + ": set host_header"));
+                absl::DataLossError("it does not know the name " + host_ + ": set host_header or SENTINEL_API_HOST_HEADER"));
   auto answer = json.ok() ? ReadLegacy(json->view())
                           : absl::DataLossError("/admin/api.php: the response is not JSON");
   if (absl::IsUnauthenticated(answer.status()))

@@ -206,7 +206,8 @@ class DnsChecklist {
     const std::string& name = pihole.name;
     if (pihole.upstreams.empty())
       return {Tri(), "The upstreams of " + name + " are unknown.",
-              "Wait for the next poll of its counters (intervals.chaos), or list them under its key upstreams."};
+              "Wait for the next poll of its counters (intervals.chaos), or list them under its key upstreams "
+              "(SENTINEL_UPSTREAMS)."};
     Tri all_kept = true;
     Tri any_kept = false;
     bool loses_unlisted = false;
@@ -229,11 +230,13 @@ class DnsChecklist {
     if (any_kept.IsNo()) return {false, name + " would lose its upstream, and resolve only cached names."};
     if (all_kept.IsUnknown())
       return {Tri(), "It is unknown whether " + name + " would keep a working upstream.",
-              "Give each Pi-hole's key dns as an address, and list the upstreams under its key upstreams."};
+              "Give each Pi-hole's key dns (SENTINEL_DNS) as an address, and list the upstreams under its key "
+              "upstreams (SENTINEL_UPSTREAMS)."};
     // The counters do not distinguish an upstream for public names from a server for conditional forwarding.
     if (loses_unlisted)
       return {Tri(), name + " would lose an upstream that may be its only one for a local domain.",
-              "List its upstreams for public names under its key upstreams. Give it its own records for local names."};
+              "List its upstreams for public names under its key upstreams (SENTINEL_UPSTREAMS). Give it its own "
+              "records for local names."};
     if (verified != nullptr)
       return {true, name + " keeps " + UpstreamPart(*verified) + ", which resolves names.", "", verified->polled};
     // A dead upstream receives only the queries that go to all of them, so the busiest one works.

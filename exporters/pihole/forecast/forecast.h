@@ -6,7 +6,8 @@
 #include "common/verdict/report.h"
 #include "exporters/pihole/verdict/snapshot.h"
 
-inline constexpr char kListRoutes[] = "List each Pi-hole once, and a shared address under the key routes.";
+inline constexpr char kListRoutes[] =
+    "List each Pi-hole once, and a shared address under the key routes (SENTINEL_ROUTES).";
 
 // Checks whether each of the successors is like `lost`, and states what is not compared.
 void CheckReplacements(const PiholeSnapshot& lost, const std::vector<const PiholeSnapshot*>& successors,

@@ -7,7 +7,9 @@
 #include <fstream>
 
 #include "common/app/probe_routes.h"
+#include "common/text/key_variable.h"
 #include "common/text/strings.h"
+#include "exporters/pihole/advised_keys.h"
 #include "exporters/pihole/groups.h"
 #include "tests/exporters/pihole/replay.h"
 #include "tests/support/files.h"
@@ -73,9 +75,75 @@ TEST(PiholeDropIn, StartsWithValuesThatDoNotFit) {
                 ElementsAre(HasSubstr("TIMEOUT"), HasSubstr("PIHOLE_PASSWORD_FILE")));
 }
 
-TEST(PiholeDropIn, ServesTheTopListsOnlyOnTheUsualPort) {
-  const UsualConfiguration usual = Read(Values{{"PIHOLE_HOSTNAME", "a,b"}}).usual;
+// Any readable file will do as the CA, because nothing connects.
+const Values kAdvised = {{"PIHOLE_HOSTNAME", "a,b"},
+                         {"SENTINEL_ACCEPT_DIFFERENCES", "upstreams,dns.cache.*"},
+                         {"SENTINEL_API_BASIC_AUTH_PASSWORD", "p$"},
+                         {"SENTINEL_API_BASIC_AUTH_USER", "u"},
+                         {"SENTINEL_API_HEADERS", "x-key=k=="},
+                         {"SENTINEL_API_HOST_HEADER", "pi.hole"},
+                         {"SENTINEL_API_TIMEOUT", "9s"},
+                         {"SENTINEL_API_TLS_CA_FILE", ",/etc/passwd"},
+                         {"SENTINEL_API_TLS_SERVER_NAME", ",pi.hole"},
+                         {"SENTINEL_API_URL", ",https://proxy/b"},
+                         {"SENTINEL_DNS", "10.0.0.2,10.0.0.3:54"},
+                         {"SENTINEL_OBJECTIVES_BLOCKING_OFF", "1m"},
+                         {"SENTINEL_OBJECTIVES_DRIFT", "2m"},
+                         {"SENTINEL_OBJECTIVES_RTO", "3m"},
+                         {"SENTINEL_PROBES_BLOCKED_AS", "10.0.0.9,fd00::9"},
+                         {"SENTINEL_PROBES_BLOCKED_QUERY", "ads.example.org"},
+                         {"SENTINEL_PROBES_OMIT", "local,tcp,uncached"},
+                         {"SENTINEL_PROBES_RESOLVE_QUERY", "example.org"},
+                         {"SENTINEL_PROBES_TIMEOUT", "4s"},
+                         {"SENTINEL_ROUTERS", "10.0.0.1"},
+                         {"SENTINEL_ROUTES", "vip=10.0.0.53"},
+                         {"SENTINEL_UPSTREAMS", "10.0.0.5;10.0.0.6,10.0.0.7"}};
+
+TEST(PiholeDropIn, EachAdvisedKeyHasAVariable) {
+  for (const std::string_view key : PiholeAdvisedKeys()) EXPECT_TRUE(kAdvised.contains(VariableOfKey(key))) << key;
+  const ScopedVariables variables(kAdvised);
+  Fields fields = Fields::FromText("(environment)", EkoExporter().configuration().value().yaml);
+  EXPECT_THAT(fields.Strings("accept_differences"), ElementsAre("upstreams", "dns.cache.*"));
+  const PiholesOptions given = ReadPiholes(fields).value();
+  const PiholesOptions written = PiholesFrom(R"(
+piholes:
+  - name: b
+    dns: 10.0.0.3:54
+    upstreams: [10.0.0.6, 10.0.0.7]
+    api: {url: "https://proxy/b", timeout: 9s, host_header: pi.hole, headers: {x-key: k==}, drop_in: true,
+          basic_auth: {user: u, password: p$$}, tls: {ca_file: /etc/passwd, server_name: pi.hole}}
+probes:
+  - {name: resolve, query: example.org, mandatory: true, timeout: 4s}
+  - {name: blocked, query: ads.example.org, expect: blocked, blocked_as: 10.0.0.9, mandatory: true, timeout: 4s}
+  - {name: blocked_aaaa, query: ads.example.org, type: AAAA, expect: blocked, blocked_as: "fd00::9", mandatory: true,
+     timeout: 4s})")
+                                     .value();
+  EXPECT_EQ(given.piholes.at(0).api.url, "http://a");
+  EXPECT_EQ(given.piholes.at(1).api, written.piholes.at(0).api);
+  EXPECT_EQ(given.piholes.at(1).dns, written.piholes.at(0).dns);
+  EXPECT_EQ(given.piholes.at(1).upstreams, written.piholes.at(0).upstreams);
+  EXPECT_EQ(given.probes, written.probes);
+  EXPECT_EQ(given.routes.at(0).dns.host, "10.0.0.53");
+  EXPECT_THAT(given.routers, ElementsAre("10.0.0.1"));
+  EXPECT_EQ(given.objectives.blocking_off_seconds, 60);
+  EXPECT_EQ(given.objectives.drift_seconds, 120);
+  EXPECT_EQ(given.objectives.rto_seconds, 180);
+}
+
+TEST(PiholeDropIn, AVariableOfOneProbeKeepsTheOtherDefaults) {
+  const ScopedVariables variables(Values{{"SENTINEL_PROBES_RESOLVE_QUERY", "google.com"}});
+  EXPECT_EQ(PiholesFrom(EkoExporter().configuration().value().yaml).value().probes, DefaultProbes(15s));
+}
+
+class PiholeDropInSeries : public testing::TestWithParam<Values> {};
+INSTANTIATE_TEST_SUITE_P(WithAndWithoutAdvice, PiholeDropInSeries,
+                         testing::Values(Values{{"PIHOLE_HOSTNAME", "a,b"}}, kAdvised));
+
+TEST_P(PiholeDropInSeries, ServesTheTopListsOnlyOnTheUsualPort) {
+  const ScopedVariables variables(GetParam());
+  const UsualConfiguration usual = EkoExporter().configuration().value();
   Fields fields = Fields::FromText("(environment)", usual.yaml);
+  fields.Strings("accept_differences");  // The application reads this key.
   const std::vector<Group> groups = LoadPiholes(fields, {}).value();
   ApiSnapshot api;
   api.top_clients = {std::make_shared<const TopList>(TopList(1)), Clock::now(), 1h};
