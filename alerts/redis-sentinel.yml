@@ -1297,55 +1297,76 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter. The
-      # counters of an exporter that has just started began at 0, so their first sample is new, too. Older exporters have
-      # only process_start_time_seconds. Thresholds: redis:counter_window_seconds = 300, redis:failover_aftermath_seconds =
-      # 420.
+  - name: redis-sentinel-normal-2
+    interval: 15s
+    rules:
+      - record: redis:loss_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            (
+              (
+                ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                - on (namespace, env, environment, team, job, instance) group_left ()
+                  max by (namespace, env, environment, team, job, instance) (
+                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                  )
+              )
+              or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+            )
+            and on (namespace, env, environment, team, job, instance, scope) (
+              ha_last_failover_lost_low_seconds{service="redis",exported_service=""} > 0
+              or label_replace(redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
+            )
+          )
+
+      # The cause decides. The rest is for older exporters, which lack redis_sentinel_recent_lost_writes: their counter
+      # pages, unless RedisWritesLost does for a failover. The counters of an exporter that has just started began at 0, so
+      # their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # redis:counter_window_seconds = 300, redis:failover_aftermath_seconds = 420.
       - alert: RedisDatasetReset
         expr: >-
           max by (namespace, env, environment, team, master_name, node) (
-            increase(redis_sentinel_dataset_resets_total[5m]) > 0
-            or label_replace(
+            label_replace(
               label_replace(
-                ha_cause_info{service="redis",cause="lost_data",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
+                (
+                  ha_cause_info{service="redis",cause="lost_data",exported_service=""}
+                  and present_over_time(ha_cause_info[89s])
+                )
+                or (
+                  ha_cause_level_info{cause_alert="RedisDatasetReset",exported_service=""}
+                  and present_over_time(ha_cause_level_info[89s])
+                ),
                 "node", "$1", "who", "(.+)"
               ),
               "master_name", "$1", "scope", "(.+)"
             )
             or (
-              redis_sentinel_dataset_resets_total > 0
-              and on (namespace, env, environment, team, job, instance) (
-                (
-                  (
-                    sentinel_exporter_time_seconds
-                    - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+              (
+                increase(redis_sentinel_dataset_resets_total[5m]) > 0
+                or (
+                  redis_sentinel_dataset_resets_total > 0
+                  and on (namespace, env, environment, team, job, instance) (
+                    (
+                      (
+                        sentinel_exporter_time_seconds
+                        - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+                      )
+                      or time() - process_start_time_seconds{job="redis-sentinel"}
+                    ) < 300
                   )
-                  or time() - process_start_time_seconds{job="redis-sentinel"}
-                ) < 300
+                )
               )
+              unless on (namespace, env, environment, team, job, instance)
+                last_over_time(redis_sentinel_recent_lost_writes[5m])
             )
           )
           unless on (namespace, env, environment, team, master_name) (
             redis_sentinel_last_failover_lost_low_writes > 0
-            and on (namespace, env, environment, team, job, instance, master_name) label_replace(
-              (
-                time()
-                - (
-                  (
-                    ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                )
-              ) < 420,
-              "master_name", "$1", "scope", "(.+)"
-            )
+            unless on (namespace, env, environment, team, job, instance) redis_sentinel_recent_lost_writes
+            and on (namespace, env, environment, team, master_name)
+              label_replace(time() - redis:loss_timestamp_seconds < 420, "master_name", "$1", "scope", "(.+)")
           )
-        keep_firing_for: 2m
+        keep_firing_for: 30s
         labels:
           severity: critical
           priority: P1
@@ -1353,20 +1374,17 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ range printf "group by (deployment)
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ range printf "group by (is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDatasetReset',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "is" }}; {{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none,
-            it copied a master that did, or a replica without the data was promoted. If a node still has the data, run SAVE
-            there and copy its dump.rdb elsewhere. Do not stop or restart it{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'emptied',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisDatasetReset',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
+            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended,
+            set accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           dashboard_url: >-
@@ -1374,9 +1392,44 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-2
-    interval: 15s
-    rules:
+      # It does not wait, because the next snapshot replaces the last copy.
+      - alert: RedisDataMayBeLost
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            label_replace(
+              label_replace(
+                ha_cause_level_info{cause_alert="RedisDataMayBeLost",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s]),
+                "node", "$1", "who", "(.+)"
+              ),
+              "master_name", "$1", "scope", "(.+)"
+            )
+          )
+        keep_firing_for: 30s
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache{{ range printf "group by (is)
+            (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "is" }}; {{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
+            (deployment {{ .Labels.deployment }}){{ end }}
+          description: >-
+            If the whole server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none). Otherwise copy its data
+            directory now, before a snapshot or a rewrite replaces the old files.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDataMayBeLost.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.master_name }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
       - record: redis:aof_off
         expr: >-
@@ -1456,7 +1509,7 @@ groups:
           description: >-
             The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or
             has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too. Switch it on with
-            CONFIG SET, without a restart, or tell the exporter that this is a cache.
+            CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           dashboard_url: >-
@@ -1736,6 +1789,193 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
+      # redis:event_window_seconds = 3600.
+      - record: redis:lost_seconds:low
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            ha_last_failover_lost_low_seconds{service="redis",exported_service=""}
+            and (
+              (
+                time()
+                - (
+                  (
+                    ha_last_failover_timestamp_seconds{exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_failover_timestamp_seconds{exported_service=""}
+                )
+              ) < 3600
+            )
+          )
+
+      # With the names of the change. If two exporters classify one change differently, a failover counts before a
+      # switchover, and both count before a change that was not observed. Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_writes:low
+        expr: >-
+          max by (namespace, env, environment, team, scope, to) (
+            (
+              label_replace(redis_sentinel_last_failover_lost_low_writes, "scope", "$1", "master_name", "(.+)")
+              * on (namespace, env, environment, team, job, instance, scope) group_left (to)
+                topk by (namespace, env, environment, team, job, instance, scope) (
+                  1,
+                  ha_last_failover_info{service="redis",exported_service=""}
+                )
+            )
+            and on (namespace, env, environment, team, job, instance, scope) (
+              (
+                time()
+                - (
+                  (
+                    ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
+                )
+              ) < 3600
+            )
+          )
+          + on (namespace, env, environment, team, scope, to) group_left (from, kind) (
+            0
+            * topk by (namespace, env, environment, team, scope, to) (
+              1,
+              ha_last_failover_info{service="redis",kind="failover",exported_service=""}
+              or 0 * ha_last_failover_info{service="redis",kind="switchover",exported_service=""}
+              or -1 * ha_last_failover_info{service="redis",exported_service=""}
+            )
+          )
+
+      # The largest loss of the last hour. Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_seconds:max1h
+        expr: >-
+          max_over_time(redis:lost_seconds:low[1h])
+          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
+
+      # Thresholds: redis:event_window_seconds = 3600.
+      - record: redis:lost_writes:max1h
+        expr: >-
+          max_over_time(redis:lost_writes:low[1h])
+          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
+
+      - record: redis:lost_seconds:missed
+        expr: >-
+          (redis:lost_seconds:max1h and present_over_time(redis:lost_seconds:max1h[89s]))
+          > max by (namespace, env, environment, team, service, scope) (
+            ha_rpo_objective_seconds{service="redis",exported_service=""}
+          )
+
+      # Lost test writes prove a loss even if the old master is gone. The counters of an exporter that has just started began
+      # at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
+      # redis:counter_window_seconds = 300.
+      - record: redis:canary_lost_writes
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            label_replace(
+              redis_sentinel_recent_lost_writes{kind="canary"} > 0
+              or redis_sentinel_canary_lost_writes_total - min_over_time(redis_sentinel_canary_lost_writes_total[5m]) > 0
+              or (
+                redis_sentinel_canary_lost_writes_total > 0
+                and on (namespace, env, environment, team, job, instance) (
+                  (
+                    (
+                      sentinel_exporter_time_seconds
+                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
+                    )
+                    or time() - process_start_time_seconds{job="redis-sentinel"}
+                  ) < 300
+                )
+              ),
+              "scope", "$1", "master_name", "(.+)"
+            )
+          )
+
+      - record: redis:failed_machine:redis_writes_lost
+        expr: >-
+          group by (namespace, env, environment, team, scope, failed_machine) (
+            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+          )
+          and on (namespace, env, environment, team, failed_machine) (
+            count by (namespace, env, environment, team, failed_machine) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) > 1
+          )
+          and on (namespace, env, environment, team, scope) (
+            count by (namespace, env, environment, team, scope) (
+              group by (namespace, env, environment, team, scope, failed_machine) (
+                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
+              )
+            ) == 1
+          )
+
+      # The exporter knows whether the loss matters. While it is down, its last word has to outlast the event.
+      - alert: RedisWritesLost
+        expr: >-
+          (
+            (
+              (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
+              or on (namespace, env, environment, team, scope) (
+                redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
+              )
+            )
+            unless on (namespace, env, environment, team, scope) (
+              label_replace(
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_recent_lost_writes)
+                or max by (namespace, env, environment, team, master_name) (
+                  last_over_time(redis_sentinel_recent_lost_writes[65m])
+                ),
+                "scope", "$1", "master_name", "(.+)"
+              ) == 0
+            )
+          )
+          * on (namespace, env, environment, team, scope) group_left (failed_machine)
+            topk by (namespace, env, environment, team, scope) (
+              1,
+              (redis:failed_machine:redis_writes_lost and present_over_time(redis:failed_machine:redis_writes_lost[89s]))
+              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
+                (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
+                or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
+              )
+            )
+        keep_firing_for: 30s
+        labels:
+          severity: critical
+          priority: P1
+          component: redis
+          site: all
+          master_name: "{{ $labels.scope }}"
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{ $labels.to }}
+            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0 }}write is{{ else
+            }}writes are{{ end }} gone{{ end }}{{ range printf
+            "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of work and more than
+            the objective allows{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
+            stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
+            the data set is reset, or if a restart loses the last second.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: redis-sentinel-normal-3
+    interval: 15s
+    rules:
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2059,9 +2299,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: redis-sentinel-normal-3
-    interval: 15s
-    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
       - record: redis:last_outage_low_seconds
@@ -2279,196 +2516,6 @@ groups:
             follow RedisNoMaster. This alert is for reporting.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRtoMissed.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The proven loss of the last change of master. The next change replaces it in the exporter's series. Thresholds:
-      # redis:event_window_seconds = 3600.
-      - record: redis:lost_seconds:low
-        expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            ha_last_failover_lost_low_seconds{service="redis",exported_service=""}
-            and (
-              (
-                time()
-                - (
-                  (
-                    ha_last_failover_timestamp_seconds{exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_failover_timestamp_seconds{exported_service=""}
-                )
-              ) < 3600
-            )
-          )
-
-      # With the names of the change. If two exporters classify one change differently, a failover counts before a
-      # switchover, and both count before a change that was not observed. Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_writes:low
-        expr: >-
-          max by (namespace, env, environment, team, scope, to) (
-            (
-              label_replace(redis_sentinel_last_failover_lost_low_writes, "scope", "$1", "master_name", "(.+)")
-              * on (namespace, env, environment, team, job, instance, scope) group_left (to)
-                topk by (namespace, env, environment, team, job, instance, scope) (
-                  1,
-                  ha_last_failover_info{service="redis",exported_service=""}
-                )
-            )
-            and on (namespace, env, environment, team, job, instance, scope) (
-              (
-                time()
-                - (
-                  (
-                    ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                    - on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (
-                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                      )
-                  )
-                  or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                )
-              ) < 3600
-            )
-          )
-          + on (namespace, env, environment, team, scope, to) group_left (from, kind) (
-            0
-            * topk by (namespace, env, environment, team, scope, to) (
-              1,
-              ha_last_failover_info{service="redis",kind="failover",exported_service=""}
-              or 0 * ha_last_failover_info{service="redis",kind="switchover",exported_service=""}
-              or -1 * ha_last_failover_info{service="redis",exported_service=""}
-            )
-          )
-
-      - record: redis:loss_timestamp_seconds
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            (
-              (
-                ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_failover_timestamp_seconds{service="redis",exported_service=""}
-            )
-            and on (namespace, env, environment, team, job, instance, scope) (
-              ha_last_failover_lost_low_seconds{service="redis",exported_service=""} > 0
-              or label_replace(redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
-            )
-          )
-
-      # The largest loss of the last hour. Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_seconds:max1h
-        expr: >-
-          max_over_time(redis:lost_seconds:low[1h])
-          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
-
-      # Thresholds: redis:event_window_seconds = 3600.
-      - record: redis:lost_writes:max1h
-        expr: >-
-          max_over_time(redis:lost_writes:low[1h])
-          and on (namespace, env, environment, team, scope) time() - max_over_time(redis:loss_timestamp_seconds[1h]) < 3600
-
-      - record: redis:lost_seconds:missed
-        expr: >-
-          (redis:lost_seconds:max1h and present_over_time(redis:lost_seconds:max1h[89s]))
-          > max by (namespace, env, environment, team, service, scope) (
-            ha_rpo_objective_seconds{service="redis",exported_service=""}
-          )
-
-      # Lost test writes prove a loss even if the old master is gone. The counters of an exporter that has just started began
-      # at 0, so their first sample is new, too. Older exporters have only process_start_time_seconds. Thresholds:
-      # redis:counter_window_seconds = 300.
-      - record: redis:canary_lost_writes
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            label_replace(
-              redis_sentinel_canary_lost_writes_total - min_over_time(redis_sentinel_canary_lost_writes_total[5m]) > 0
-              or (
-                redis_sentinel_canary_lost_writes_total > 0
-                and on (namespace, env, environment, team, job, instance) (
-                  (
-                    (
-                      sentinel_exporter_time_seconds
-                      - (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
-                    )
-                    or time() - process_start_time_seconds{job="redis-sentinel"}
-                  ) < 300
-                )
-              ),
-              "scope", "$1", "master_name", "(.+)"
-            )
-          )
-
-      - record: redis:failed_machine:redis_writes_lost
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
-
-      - alert: RedisWritesLost
-        expr: >-
-          (
-            (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s])) > 0
-            or on (namespace, env, environment, team, scope) (
-              redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s])
-            )
-          )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              (redis:failed_machine:redis_writes_lost and present_over_time(redis:failed_machine:redis_writes_lost[89s]))
-              or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                (redis:lost_writes:max1h and present_over_time(redis:lost_writes:max1h[89s]))
-                or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
-              )
-            )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: redis
-          site: all
-          master_name: "{{ $labels.scope }}"
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{ $labels.to }}
-            took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0 }}write is{{ else
-            }}writes are{{ end }} gone{{ end }}{{ range printf
-            "redis:lost_seconds:missed{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}, {{ .Value | humanizeDuration }} of work and more than
-            the objective allows{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
-            stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
-            the data set is reset, or if a restart loses the last second.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
@@ -3191,7 +3238,7 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             A failover takes a second or two longer than down-after-milliseconds, so the recovery time objective cannot be
-            met. Lower the value on every Sentinel, or raise the objective.
+            met. Lower the value on every Sentinel, or raise objectives.rto (SENTINEL_OBJECTIVES_RTO).
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDownAfterTooLong.md{{ end }}
           dashboard_url: >-
@@ -3662,7 +3709,7 @@ groups:
                 unless on (namespace, env, environment, team, scope)
                   ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
                 unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired|undeclared_loss|flushed",exported_service=""}
+                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired|undeclared_loss|flushed|acceptance_ahead",exported_service=""}
               )
             )
             or (

@@ -46,10 +46,18 @@ def _causes_of(alert_name: str, and_named: str = "") -> str:
     return causes("redis", "master_name", and_named or "none", and_those_of=alert_name)
 
 
-def _nodes_with(cause: str) -> str:
-    """The nodes for which an exporter reports this cause."""
+def _nodes_with(cause: str = "", alert_name: str = "") -> str:
+    """The nodes for which an exporter reports this cause, or one that declares this alert."""
+    named = cause and f'fresh(ha_cause_info{{service="redis",cause="{cause}"}})'
+    declaring = alert_name and f'fresh(ha_cause_level_info{{cause_alert="{alert_name}"}})'
     return f"""label_replace(label_replace(
-        fresh(ha_cause_info{{service="redis",cause="{cause}"}}), "node", "$1", "who", "(.+)"), "master_name", "$1", "scope", "(.+)")"""
+        {" or ".join(filter(None, (named, declaring)))}, "node", "$1", "who", "(.+)"), "master_name", "$1", "scope", "(.+)")"""
+
+
+def _observed(alert_name: str) -> str:
+    """The end of a summary on one node: the texts of its causes that declare this alert."""
+    query = f"group by (is) (ha_cause_level_info{{scope=%q,who=%q,cause_alert='{alert_name}'}})"
+    return '{{ range printf "' + query + '" $labels.master_name $labels.node | query | sortByLabel "is" }}; {{ .Labels.is }}{{ end }}'
 
 
 def _measured(series: str, words: str) -> str:
@@ -462,7 +470,7 @@ RULES: list[Rule] = [
             down""",
         description="""
             A failover takes a second or two longer than down-after-milliseconds, so the recovery time objective
-            cannot be met. Lower the value on every Sentinel, or raise the objective.""",
+            cannot be met. Lower the value on every Sentinel, or raise objectives.rto (SENTINEL_OBJECTIVES_RTO).""",
         dashboard=FAILOVER, of="master_name"),
 
     alert(
@@ -582,31 +590,52 @@ RULES: list[Rule] = [
         + _causes_of("RedisClientsRefused", "application_rejected|application_fails") + ".",
         dashboard=FAILOVER, of="master_name"),
 
+    record(
+        "redis:loss_timestamp_seconds",
+        expr="""
+            max by (scope) (
+              true_time(ha_last_failover_timestamp_seconds{service="redis"})
+              and on (job, instance, scope) (
+                ha_last_failover_lost_low_seconds{service="redis"} > 0
+                or label_replace(
+                  redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
+              )
+            )"""),
     alert(
-        "RedisDatasetReset", P1,
-        when="a node lost data that is meant to last",
-        why="If a failover has just lost writes, RedisWritesLost pages instead. The cause outlasts a restart of the exporter.",
+        "RedisDatasetReset", P1, keep="30s",
+        when="data that must last is gone, and neither restored nor accepted",
+        why="""
+            The cause decides. The rest is for older exporters, which lack redis_sentinel_recent_lost_writes: their counter pages,
+            unless RedisWritesLost does for a failover.""",
         expr="""
             max by (master_name, node) (
-              increase(redis_sentinel_dataset_resets_total[5m]) > 0
-              or """ + _nodes_with("lost_data") + """
+              """ + _nodes_with("lost_data", "RedisDatasetReset") + """
               or (
-                redis_sentinel_dataset_resets_total > 0
-                and on (job, instance) redis:young_exporters
-              )
+                increase(redis_sentinel_dataset_resets_total[5m]) > 0
+                or redis_sentinel_dataset_resets_total > 0 and on (job, instance) redis:young_exporters
+              ) unless on (job, instance) last_over_time(redis_sentinel_recent_lost_writes[5m])
             )
             unless on (master_name) (
               redis_sentinel_last_failover_lost_low_writes > 0
-              and on (job, instance, master_name) label_replace(
-                time() - true_time(ha_last_failover_timestamp_seconds{service="redis"}) < scalar(redis:failover_aftermath_seconds),
+              unless on (job, instance) redis_sentinel_recent_lost_writes
+              and on (master_name) label_replace(
+                time() - redis:loss_timestamp_seconds < scalar(redis:failover_aftermath_seconds),
                 "master_name", "$1", "scope", "(.+)")
             )""",
-        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data",
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data" + _observed("RedisDatasetReset"),
         description="""
-            At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or
-            none, it copied a master that did, or a replica without the data was promoted. If a node still has
-            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it"""
-        + _causes_of("RedisDatasetReset", "emptied") + ".",
+            Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
+            the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended, set
+            accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.""",
+        dashboard=FAILOVER, of="master_name"),
+    alert(
+        "RedisDataMayBeLost", P2, keep="30s",
+        why="It does not wait, because the next snapshot replaces the last copy.",
+        expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDataMayBeLost")})',
+        summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache" + _observed("RedisDataMayBeLost"),
+        description="""
+            If the whole server is a cache, set persistence: none (SENTINEL_PERSISTENCE=none). Otherwise copy its data directory
+            now, before a snapshot or a rewrite replaces the old files.""",
         dashboard=FAILOVER, of="master_name"),
 
     define("redis:promised_persistence", "max by (master_name, kind) (redis_sentinel_expected_persistence) == 1"),
@@ -636,7 +665,7 @@ RULES: list[Rule] = [
         description="""
             The exporter's configuration says that the data must survive a restart. This node writes no append-only
             file, or has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too.
-            Switch it on with CONFIG SET, without a restart, or tell the exporter that this is a cache.""",
+            Switch it on with CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=HEALTH, of="master_name"),
 
     alert(
@@ -776,7 +805,7 @@ RULES: list[Rule] = [
     fails_often(FILE, "master_name", {f"{OUTAGES}|RedisOftenDown": "master_name"}),
 
     *needs_attention(FILE, "Redis", "master_name", covered_by="RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible",
-                     never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed",
+                     never_covered="some_.+|writable_replica|certificate_expired|undeclared_loss|flushed|acceptance_ahead",
                      # That alert stays quiet only while another exporter reaches a Sentinel.
                      excused='ha_cause_level_info{cause_alert="RedisNoSentinelAnswers"}'),
 
@@ -914,17 +943,6 @@ RULES: list[Rule] = [
               or -1 * ha_last_failover_info{service="redis"}
             )"""),
     record(
-        "redis:loss_timestamp_seconds",
-        expr="""
-            max by (scope) (
-              true_time(ha_last_failover_timestamp_seconds{service="redis"})
-              and on (job, instance, scope) (
-                ha_last_failover_lost_low_seconds{service="redis"} > 0
-                or label_replace(
-                  redis_sentinel_last_failover_lost_low_writes > 0, "scope", "$1", "master_name", "(.+)")
-              )
-            )"""),
-    record(
         "redis:lost_seconds:max1h",
         why="The largest loss of the last hour.",
         expr="""
@@ -947,7 +965,8 @@ RULES: list[Rule] = [
         why="Lost test writes prove a loss even if the old master is gone.",
         expr="""
             max by (scope) (label_replace(
-              redis_sentinel_canary_lost_writes_total
+              redis_sentinel_recent_lost_writes{kind="canary"} > 0
+              or redis_sentinel_canary_lost_writes_total
                 - min_over_time(redis_sentinel_canary_lost_writes_total[5m]) > 0
               or (
                 redis_sentinel_canary_lost_writes_total > 0
@@ -955,9 +974,15 @@ RULES: list[Rule] = [
               ),
               "scope", "$1", "master_name", "(.+)"))"""),
     alert(
-        "RedisWritesLost", P1, labels={"master_name": "{{ $labels.scope }}"},
+        "RedisWritesLost", P1, keep="30s", labels={"master_name": "{{ $labels.scope }}"},
         when="confirmed writes were lost within the last hour",
-        expr="redis:lost_writes:max1h > 0 or on (scope) redis:canary_lost_writes",
+        why="The exporter knows whether the loss matters. While it is down, its last word has to outlast the event.",
+        expr="""
+            (redis:lost_writes:max1h > 0 or on (scope) redis:canary_lost_writes)
+            unless on (scope) label_replace(
+              max by (master_name) (redis_sentinel_recent_lost_writes)
+              or max by (master_name) (last_over_time(redis_sentinel_recent_lost_writes[65m])),
+              "scope", "$1", "master_name", "(.+)") == 0""",
         summary="""
             {{ $labels.scope }}: at least {{ $value | humanize }} {{ if $labels.kind }}writes were lost when {{
             $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}){{ else }}test {{ if eq $value 1.0

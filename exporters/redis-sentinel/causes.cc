@@ -22,7 +22,8 @@ const Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so 
                                   "Start Redis there.", kNoMaster, FaultLevel::kOutage};
 const Cause kMasterUnresponsive{"silent", "it does not respond (see query_timeout)",
                                 "Its machine may have failed, or only the link to it. Check from its console or "
-                                "from a client's host, and promote nothing before that.",
+                                "from a client's host, and promote nothing before that. If it is only slow, raise "
+                                "query_timeout (SENTINEL_QUERY_TIMEOUT).",
                                 kNoMaster, FaultLevel::kOutage};
 const Cause kIsReplica{"is_replica", "it should be the master, but it is a replica", "", kNoMaster,
                        FaultLevel::kOutage};
@@ -90,8 +91,8 @@ const Cause kExporterRejected{"refuses_exporter", "it rejects the exporter's log
                               FaultLevel::kDanger};
 const Cause kPathBlocked{
     "way_closed",
-    "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout", "",
-    kNobodyLooking, FaultLevel::kDanger};
+    "it responds to most Sentinels but not to the exporter, so the path is blocked or slower than query_timeout",
+    "Check the firewall, or raise query_timeout (SENTINEL_QUERY_TIMEOUT).", kNobodyLooking, FaultLevel::kDanger};
 const Cause kNotMonitored{
     "not_monitored", "none of the responding Sentinels monitors it",
     "Find out whether it was retired. If not, the runbook says how to add it to the Sentinels again.", kNoMaster,
@@ -100,11 +101,13 @@ const Cause kNotMonitored{
 const Cause kUnclear{"unclear", "the exporter cannot tell from this version's INFO whether it accepts writes", "",
                      kNobodyLooking, FaultLevel::kDanger};
 
-const Cause kUnfamiliarErrors{
-    "unfamiliar_errors", "it returns an error that the exporter does not know, and has accepted no write since",
-    "Try a write. The canary would settle this automatically.", kNobodyLooking, FaultLevel::kDanger};
+const Cause kUnfamiliarErrors{"unfamiliar_errors",
+                              "it returns an error that the exporter does not know, and has accepted no write since",
+                              "Try a write. The canary (SENTINEL_CANARY_ENABLED=true) would settle this automatically.",
+                              kNobodyLooking, FaultLevel::kDanger};
 const Cause kClusterMode{"cluster_mode", "it is in cluster mode, where INFO does not show whether writes are accepted",
-                         "Enable the canary, which settles this.", kNobodyLooking, FaultLevel::kDanger};
+                         "Enable the canary (SENTINEL_CANARY_ENABLED=true), which settles this.", kNobodyLooking,
+                         FaultLevel::kDanger};
 
 const Cause kSecondMaster{"second_master", "it accepts writes, although another node is the master", "",
                           "RedisSplitBrain", FaultLevel::kOutage};
@@ -138,9 +141,10 @@ const Cause kForeignServer{
     FaultLevel::kDefect,
     kNeedsAttention};
 const Cause kNodeUnresponsive{"node_silent", "it does not respond", "", kReplicaMissing, FaultLevel::kDefect};
-const Cause kReplicaUnreached{
-    "replica_unreached", "the exporter cannot reach it, but it keeps acknowledging the master's writes",
-    "Check the path from the exporter to it, and the key address_map.", kReplicaMissing, FaultLevel::kDefect};
+const Cause kReplicaUnreached{"replica_unreached",
+                              "the exporter cannot reach it, but it keeps acknowledging the master's writes",
+                              "Check the path from the exporter to it, and the key address_map (SENTINEL_ADDRESS_MAP).",
+                              kReplicaMissing, FaultLevel::kDefect};
 const Cause kProtectedMode{"protected_mode", "it is in protected mode, and refuses all clients from other hosts",
                            "Set a password there.", kReplicaMissing, FaultLevel::kDefect};
 const Cause kOtherPassword{
@@ -175,22 +179,24 @@ const Cause kStaleEntry{"stale_entry",
                         "the Sentinels still list this address, but the replica has moved or was replaced",
                         "Check that this server is gone for good. The runbook then says how to remove its entry.",
                         kReplicaListWrong, FaultLevel::kDefect};
-const Cause kLostData{"lost_data", "it lost data in the last five minutes", "", "RedisDatasetReset",
-                      FaultLevel::kDanger};
-const Cause kUndeclaredLoss{
-    "undeclared_loss",
-    "it lost data in the last hour, and the key persistence does not say whether that matters",
-    "If it is a cache, set persistence: none. Otherwise set persistence: rdb, and follow the runbook.",
-    "RedisDatasetReset",
-    FaultLevel::kDefect,
-    kNeedsAttention};
-const Cause kFlushed{
-    "flushed",
-    "a client flushed data in the last hour that must last according to the key persistence",
-    "Unless that was intended, copy its data directory now, before a snapshot or a rewrite replaces the old files.",
-    "RedisDatasetReset",
-    FaultLevel::kDefect,
-    kNeedsAttention};
+constexpr char kCopyDataNow[] =
+    "Copy its data directory now, before a snapshot or a rewrite replaces the old files. If the whole server is a "
+    "cache, "
+    "set persistence: none (SENTINEL_PERSISTENCE=none).";
+const Cause kLostData{"lost_data", "it has lost data", kCopyDataNow, "RedisDatasetReset", FaultLevel::kDanger};
+const Cause kFlushed{"flushed", "a client has flushed its data", kCopyDataNow, "RedisDatasetReset",
+                     FaultLevel::kDanger};
+const Cause kUndeclaredLoss{"undeclared_loss", "it has lost data that may have been a cache", kCopyDataNow,
+                            "RedisDataMayBeLost", FaultLevel::kDefect};
+const Cause kUnclearFlush{"flushed", "a client has flushed data that may have been a cache", kCopyDataNow,
+                          "RedisDataMayBeLost", FaultLevel::kDefect};
+const Cause kWritesLost{"writes_lost", "confirmed writes were lost within the last hour",
+                        "If a former master is stopped, copy its data directory before it starts.", "RedisWritesLost",
+                        FaultLevel::kDanger};
+const Cause kAcceptanceAhead{
+    "acceptance_ahead", "accept_data_loss lies in the future, so it accepts nothing",
+    "Remove accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS). After a loss, this page gives the time that accepts it.",
+    kNeedsAttention, FaultLevel::kDefect};
 const Cause kEvicted{"evicted", "it evicted keys in the last hour that must last according to the key persistence",
                      "Raise maxmemory if its host has the memory. If it also holds a cache, give that its own server.",
                      "RedisMemoryNearLimit", FaultLevel::kDefect};
@@ -425,7 +431,7 @@ const Cause kSentinelWouldAbort{
     kNeedsAttention};
 const Cause kSuccessorLacksUser{"successor_lacks_user",
                                 "it may be promoted, but its ACL users or commands differ from the master's",
-                                "Make them equal, or list them in accept_differences.",
+                                "Make them equal, or list them in accept_differences (SENTINEL_ACCEPT_DIFFERENCES).",
                                 kFailoverNotPossible,
                                 FaultLevel::kDefect,
                                 kNeedsAttention};
@@ -448,8 +454,8 @@ const Cause kSuccessorDiffers{"successor_differs",
                               FaultLevel::kDefect,
                               kNeedsAttention};
 const Cause kDownAfterTooLong{"down_after_too_long", "its down-after-milliseconds is too long for objectives.rto",
-                              "Lower that setting, or raise or remove the objective.", "RedisDownAfterTooLong",
-                              FaultLevel::kDefect};
+                              "Lower that setting, or raise or remove the objective (SENTINEL_OBJECTIVES_RTO).",
+                              "RedisDownAfterTooLong", FaultLevel::kDefect};
 
 constexpr char kCompareOutages[] =
     "Look for what the outages on this page have in common, and read the server's log at those times.";

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/config/moment.h"
 #include "common/config/server.h"
 #include "common/endpoint/machines.h"
 #include "common/text/strings.h"
@@ -73,7 +74,9 @@ void ReadServers(Fields& fields, DeploymentConfig& o) {
 
 void ReadDropIn(Fields& fields, DeploymentConfig& o) {
   if (!fields.Has("drop_in")) return;
-  o.drop_in_timeout = fields.Map("drop_in").Time("timeout", 15s, 1ms, 1h);
+  Fields drop_in = fields.Map("drop_in");
+  o.drop_in_timeout = drop_in.Time("timeout", 15s, 1ms, 1h);
+  for (auto& name : drop_in.Strings("masters")) o.drop_in_masters.insert(name);
   if (o.servers.size() != 1) return fields.Error("drop_in", "needs exactly one address in 'servers'");
   o.drop_in_server = o.servers.front();
   o.sentinel = o.node;
@@ -279,9 +282,11 @@ DeploymentConfig ReadDeployment(Fields& fields) {
   o.sync_delay = expected.Time("repl_diskless_sync_delay", o.sync_delay, 0s, 1h);
   if (fields.Has("read_settings")) o.read_settings = fields.Bool("read_settings", false);
   o.persistence = fields.Choice("persistence", "", kPersistences);
+  o.loss_accepted_unix_seconds = ReadMoment(fields, "accept_data_loss");
   o.canary = ReadCanary(fields.Map("canary"));
-  // The user of a drop-in cannot set the key for a slow server.
+  // A drop-in must work with a slow server as it is.
   o.query_timeout = ReadQueryTimeout(fields, o.drop_in_server ? QueryTimeout{2s} : QueryTimeout{});
+  if (o.drop_in_server) o.query_timeout.key = "SENTINEL_QUERY_TIMEOUT";
   o.look_deadline = o.query_timeout.limit;
   return o;
 }

@@ -49,13 +49,15 @@ std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const Depl
   if (!options.redis_nodes) return gaps;
   if (options.persistence.empty())
     gaps.push_back(
-        {"No alert fires if a node stops saving its data, is flushed or evicts keys. Write none for a cache.",
+        {"Nothing pages if a node stops saving its data or is flushed. Write none for a cache (SENTINEL_PERSISTENCE).",
          {"persistence: any"},
          entry});
   if (!options.application)
-    gaps.push_back({"A failure of only the application's own login may go unnoticed.",
-                    {R"(application: {user: APP_USER, password: "${APP_PASSWORD}"})"},
-                    entry});
+    gaps.push_back(
+        {"A failure of only the application's own login may go unnoticed (SENTINEL_APPLICATION_USER, "
+         "SENTINEL_APPLICATION_PASSWORD).",
+         {R"(application: {user: APP_USER, password: "${APP_PASSWORD}"})"},
+         entry});
   if (!options.standalone() && !IsDefaultUser(options.node) && HasUncheckedReplica(snapshot))
     gaps.push_back({.why = "Forecasts only assume that the Sentinels of " + options.name +
                            " may promote a replica. With Redis 7 or later, run on each node:",
@@ -64,8 +66,9 @@ std::vector<CoverageGap> CoverageGapsOf(const Deployment& deployment, const Depl
     gaps.push_back({.why = "Forecasts need the settings of " + options.name +
                            ". These rights also reveal its passwords. Run on each Redis node:",
                     .commands = {"ACL SETUSER " + options.node.user + " +config|get +acl|list +command|list"}});
-    gaps.push_back(
-        {"Forecasts need the nodes' settings. Grant the rights above first.", {"read_settings: true"}, entry});
+    gaps.push_back({"Forecasts need the nodes' settings (SENTINEL_READ_SETTINGS). Grant the rights above first.",
+                    {"read_settings: true"},
+                    entry});
   }
   return gaps;
 }

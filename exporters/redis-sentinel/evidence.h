@@ -40,7 +40,7 @@ constexpr Duration kSettingsInterval = std::chrono::seconds(5);
 struct WriteLook {
   std::string master_name, node;
   absl::Status status;
-  bool found_loss = false;  // Earlier writes that the master had acknowledged are gone.
+  double lost_writes = 0;  // So many earlier writes that the master had acknowledged are gone.
 };
 
 // What a Sentinel says of one master that it monitors, asked for in one batch.

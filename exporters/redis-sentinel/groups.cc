@@ -109,7 +109,7 @@ void AddNode(const BoardPointer& board, const DeploymentConfig& o, const Deploym
   AddLabelled(targets, o, kNodeTarget, "node", name)
       .Make<NodeEye>(board, name, connection, o.look_interval, o.query_timeout,
                      o.read_settings.value_or(IsDefaultUser(login)), /*has_sentinels=*/!o.standalone(),
-                     /*counts_flushes=*/DeclaredDurability(o.persistence) == Durability::kDeclared,
+                     /*counts_flushes=*/DeclaredDurability(o.persistence) != Durability::kCache,
                      /*is_drop_in=*/o.drop_in_server.has_value());
   AddClient(targets, o, kNodeClientTarget, name).Make<NewClientEye>(board, name, ForNewClient(o, connection));
   if (o.application)

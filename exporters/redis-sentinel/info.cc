@@ -309,13 +309,14 @@ RejectedCalls ReadRejectedCalls(std::string_view commandstats) {
   return rejected;
 }
 
-long long ReadFlushes(std::string_view commandstats) {
-  long long flushes = 0;
-  for (std::string_view line : SplitWords(commandstats, "\r\n"))
-    for (std::string_view prefix : {"cmdstat_flushdb:", "cmdstat_flushall:"})
-      if (line.starts_with(prefix))
-        flushes += std::min(kMaxErrors - flushes, ToNumber(Subfield(line.substr(prefix.size()), "calls")).value_or(0));
-  return flushes;
+void ReadFlushes(std::string_view commandstats, Info& info) {
+  const auto calls = [lines = SplitWords(commandstats, "\r\n")](std::string_view prefix) {
+    for (std::string_view line : lines)
+      if (line.starts_with(prefix)) return std::min(kMaxErrors / 2, ToNumber(Subfield(line.substr(prefix.size()), "calls")).value_or(0));
+    return 0LL;
+  };
+  info.full_flushes_total = calls("cmdstat_flushall:");
+  info.flushes_total = *info.full_flushes_total + calls("cmdstat_flushdb:");
 }
 
 long long CountedMemoryBytes(const Info& info) {

@@ -1,5 +1,6 @@
 #include "common/app/app.h"
 #include "common/app/configuration.h"
+#include "exporters/redis-sentinel/advised_keys.h"
 #include "exporters/redis-sentinel/groups.h"
 #include "exporters/redis-sentinel/usual_exporter.h"
 
@@ -7,11 +8,10 @@ namespace {
 
 // What `docker run -e` gives.
 std::string FromVariables() {
-  return "deployments: [" +
-         MapOf({"name: redis", GivenList("sentinels", "REDIS_SENTINELS"), GivenList("servers", "REDIS_ADDRESS"),
-                MapOf("redis_auth", {Given("user", "REDIS_USER"), GivenSecret("password", "REDIS_PASSWORD")}),
-                MapOf("sentinel_auth", {Given("user", "SENTINEL_USER"), GivenSecret("password", "SENTINEL_PASSWORD")})}) +
-         "]";
+  return WithAdvisedKeys(
+      {"name: redis", GivenList("sentinels", "REDIS_SENTINELS"), GivenList("servers", "REDIS_ADDRESS"), GivenMasters(),
+       MapOf("redis_auth", {Given("user", "REDIS_USER"), GivenSecret("password", "REDIS_PASSWORD")}),
+       MapOf("sentinel_auth", {Given("user", "SENTINEL_USER"), GivenSecret("password", "SENTINEL_PASSWORD")})});
 }
 
 }  // namespace
@@ -26,6 +26,6 @@ int main(int argc, char** argv) {
                 {"REDIS_PASSWORD", "the password for the Redis nodes, or use REDIS_PASSWORD_FILE"},
                 {"SENTINEL_USER", "the exporter's ACL user on the Sentinels (optional)"},
                 {"SENTINEL_PASSWORD", "the password for the Sentinels, or use SENTINEL_PASSWORD_FILE"}},
-               FromVariables, /*local=*/true, /*second_variable_suffices=*/true, RedisExporter()},
+               FromVariables, /*local=*/true, /*second_variable_suffices=*/true, RedisExporter(), RedisAdvisedKeys()},
               argc, argv);
 }

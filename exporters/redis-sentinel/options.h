@@ -57,6 +57,7 @@ struct DeploymentOptions {
   int min_replicas_to_write = 0;                      // As stated in the configuration, or 0.
   Duration sync_delay = std::chrono::seconds(5);      // repl-diskless-sync-delay as stated, or Redis' default.
   std::string persistence;                            // One of kPersistences, or "" if not configured.
+  double loss_accepted_unix_seconds = 0;              // 0 if not configured.
   double rto_objective_seconds = 0, rpo_objective_seconds = 0;
   RedisObjectives objectives;
   CanaryOptions canary;
@@ -64,6 +65,7 @@ struct DeploymentOptions {
   std::map<std::string, RedisAddress> routes;  // The address through which clients write, by the master's name.
   // The one server of a drop-in. It may be a node or a Sentinel, and Deployment finds out which.
   std::optional<HostPort> drop_in_server;
+  std::set<std::string> drop_in_masters;  // They become `masters` if it is a Sentinel.
 
   bool standalone() const { return !servers.empty(); }
 };

@@ -9,6 +9,7 @@
 #include "common/json.h"
 #include "common/system/file.h"
 #include "common/text/strings.h"
+#include "exporters/redis-sentinel/advised_keys.h"
 #include "exporters/redis-sentinel/groups.h"
 #include "exporters/redis-sentinel/usual_values.h"
 
@@ -109,11 +110,12 @@ absl::StatusOr<std::string> DropInEntry() {
   constexpr char kVariable[] = "REDIS_EXPORTER_CONNECTION_TIMEOUT";
   constexpr Duration kLongest = std::chrono::hours(1);
   const std::string text = VariableText(kVariable);
-  if (text.empty()) return "drop_in: {}";
+  if (text.empty()) return "drop_in: " + MapOf({GivenMasters()});
   const auto given = text == "0" ? Duration() : ParseDuration(text);
   if (!given.ok()) return ErrorIn(kVariable, absl::InvalidArgumentError("is not a duration, such as 15s"));
   const Duration timeout = *given > Duration() ? std::min(*given, kLongest) : kLongest;  // Zero means no limit.
-  return absl::StrCat("drop_in: {timeout: ", std::chrono::ceil<std::chrono::milliseconds>(timeout).count(), "ms}");
+  const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(timeout).count();
+  return MapOf("drop_in", {absl::StrCat("timeout: ", milliseconds, "ms"), GivenMasters()});
 }
 
 absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
@@ -129,7 +131,7 @@ absl::StatusOr<UsualConfiguration> RedisExporterConfiguration() {
     if (!entry.ok()) return entry.status();
     entries.push_back(*entry);
   }
-  configuration.yaml = ListOf("deployments", {MapOf(entries)});
+  configuration.yaml = WithAdvisedKeys(entries);
   return configuration;
 }
 

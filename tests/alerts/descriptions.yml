@@ -21,10 +21,6 @@ RedisClientsNearLimit: >-
   At maxclients, new connections are refused, including those of health checks and of this exporter.
 RedisClientsRefused: >-
   That is a large share of its work. ACL LOG on the master names the users and their addresses.
-RedisDatasetReset: >-
-  At least half of its keys are gone, or the writes since its last snapshot. It restarted with older data or none, it
-  copied a master that did, or a replica without the data was promoted. If a node still has the data, run SAVE there and
-  copy its dump.rdb elsewhere. Do not stop or restart it.
 RedisFailover: >-
   A replica was promoted. Check that the former master follows the new one.
 RedisFailoverNotPossible: >-

@@ -87,6 +87,7 @@ tests:
       - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 30x40}
       - {series: 'redis_sentinel_dataset_resets_total{master_name="b",node="b"}', values: 0x3 1x40}
       - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="b"}', values: 0x40}
+      - {series: 'ha_last_failover_lost_low_seconds{service="redis",scope="b"}', values: 1x40}
       - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="b"}', values: 30x40}
       - {series: 'redis_sentinel_dataset_resets_total{master_name="c",node="c"}', values: 0x3 1x40}
       - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="c"}', values: 5x40}

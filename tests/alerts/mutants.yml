@@ -626,6 +626,8 @@
 - {rule: "redis:canary_lost_writes", alert: RedisWritesLost, name: the counter's value instead of its increase,
    old: "and on (job, instance) redis:young_exporters",
    new: ""}
+- {rule: RedisWritesLost, name: a cache pages, old: "== 0", new: "< 0"}
+- {rule: RedisWritesLost, name: a cache pages while its exporter is down, old: "[65m]", new: "[1m]"}
 - {rule: RedisWritesLost, name: none lost, old: "> 0", new: ">= 0"}
 - {rule: RedisFailoverAborted, name: every incident, old: '{kind=~"failover_.+"}', new: ""}
 - {rule: RedisFailoverAborted, name: a young process is not believed,

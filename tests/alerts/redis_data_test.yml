@@ -59,3 +59,44 @@ tests:
       - eval_time: 5m
         expr: 'count by (node) (ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"})'
         exp_samples: [{labels: '{node="a"}', value: 1}]
+
+  - name: "RedisDatasetReset and RedisDataMayBeLost: they begin and end with their causes, whatever the counter and a failover say"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 5x10 stale}
+      - {series: 'redis_sentinel_dataset_resets_total{master_name="a",node="n"}', values: 0 1x9 stale}
+      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="a"}', values: 5x10 stale}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 0x10 stale}
+      - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",is="0 of 9 keys were left",cause_alert="RedisDatasetReset"}', values: _ 1x4 stale}
+      - {series: 'ha_cause_level_info{service="redis",scope="b",who="n",is="1 of 9 keys were left",cause_alert="RedisDataMayBeLost"}', values: _ 1x4 stale}
+    alert_rule_test:
+      - {eval_time: 0s, alertname: RedisDataMayBeLost}
+      - eval_time: 15s
+        alertname: RedisDatasetReset
+        exp_alerts:
+          - exp_labels: {master_name: a, node: "n", severity: critical, priority: P1, component: redis, site: all}
+            exp_annotations: {summary: "a/n: lost data; 0 of 9 keys were left"}
+      - eval_time: 15s
+        alertname: RedisDataMayBeLost
+        exp_alerts:
+          - exp_labels: {master_name: b, node: "n", severity: warning, priority: P2, component: redis, site: all}
+            exp_annotations: {summary: "b/n: lost data that may have been a cache; 1 of 9 keys were left"}
+      - {eval_time: 135s, alertname: RedisDataMayBeLost}
+      - {eval_time: 135s, alertname: RedisDatasetReset}
+      - {eval_time: 4m, alertname: RedisDatasetReset}
+
+  - name: "RedisWritesLost: a is a cache, also while its exporter is down; the canary's loss of b lasts as long as the exporter says"
+    interval: 1m
+    input_series:
+      - {series: 'ha_last_failover_info{service="redis",scope="a",from="m1",to="m2",kind="switchover"}', values: 1x9 stale}
+      - {series: 'ha_last_failover_timestamp_seconds{service="redis",scope="a"}', values: 0x9 stale}
+      - {series: 'redis_sentinel_last_failover_lost_low_writes{master_name="a"}', values: 7x9 stale}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="a",kind="failover"}', values: 0x9 stale}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="b",kind="failover"}', values: 0x30}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="b",kind="canary"}', values: 3x20 0x9}
+    alert_rule_test:
+      - {eval_time: 22m, alertname: RedisWritesLost}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count by (scope) (max_over_time(ALERTS{alertname="RedisWritesLost"}[20m]))'
+        exp_samples: [{labels: '{scope="b"}', value: 1}]

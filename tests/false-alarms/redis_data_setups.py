@@ -60,7 +60,7 @@ def redis_data_cache_updated(scene: Scene) -> None:
     expect_no_cause(scene)
 
 
-@setup(up=1, warns=TICKET, cause="undeclared_loss", says="the key persistence", seconds=100)
+@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", says="persistence: none", seconds=30)
 def redis_data_undeclared_volume_lost(scene: Scene) -> None:
     """A server with the default snapshots returns empty under the canary, and nothing is declared."""
     recreate(single(scene, canary={"enabled": True}))
@@ -83,7 +83,7 @@ def add_unsaved_keys(scene: Scene) -> Machine:
     return machine
 
 
-@setup(up=1, warns=TICKET, cause="undeclared_loss", seconds=100)
+@setup(up=1, warns="RedisDataMayBeLost", cause="undeclared_loss", seconds=30)
 def redis_data_killed_between_snapshots(scene: Scene) -> None:
     """A server with the default snapshots is killed, and loses the third of its keys that it had not saved."""
     machine = add_unsaved_keys(scene)
@@ -100,7 +100,7 @@ def redis_data_restarted_between_snapshots(scene: Scene) -> None:
 
 # Flushes and evictions.
 
-@setup(up=1, warns=TICKET, cause="flushed", says="flushed", seconds=100)
+@setup(up=1, pages="RedisDatasetReset", cause="flushed", says="FLUSHDB", seconds=30)
 def redis_data_queue_flushed(scene: Scene) -> None:
     """A deployment flushes the database of the job queue, which is declared to last."""
     ask(single(scene, AOF, persistence="aof"), "FLUSHDB")

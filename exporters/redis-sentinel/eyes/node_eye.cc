@@ -90,7 +90,7 @@ NodeLook NodeEye::Ask(const Deadline& due, bool is_scrape) {
       statistics_after_ = begin + kSettingsInterval;
     }
     if (reads_flushes && look.info && results->at(1 + ping).ok())
-      look.info->flushes_total = ReadFlushes(results->at(1 + ping)->text);
+      ReadFlushes(results->at(1 + ping)->text, *look.info);
     look.settings = settings_.TakeFrom(*results, begin);
     if (look.info) settings_.Observe(*look.info);
     if (reads_cluster_state_ && look.info && look.info->cluster_enabled == true)

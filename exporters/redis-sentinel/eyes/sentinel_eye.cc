@@ -114,7 +114,7 @@ SentinelEye::SentinelEye(std::shared_ptr<DeploymentBoard> board, std::string sen
 
 void SentinelEye::SayOnce(int unwatched) {
   if (unwatched == 0 || std::exchange(told_, true)) return;
-  Log(Level::kWarn, "the Sentinel has more masters than the exporter can monitor; select them with the key 'masters'",
+  Log(Level::kWarn, "the Sentinel has more masters than the exporter can monitor; select them with the key 'masters' (SENTINEL_MASTERS)",
       {{"sentinel", sentinel_}, {"unwatched", std::to_string(unwatched)}});
 }
 

@@ -30,15 +30,10 @@ const Metric kInterval("redis_sentinel_canary_interval_seconds", Type::kGauge,
 
 }  // namespace
 
-bool WriteCanary::Step(const absl::StatusOr<long long>& told, Instant begin, Instant end, const std::string& server,
-                       bool counts_loss) {
-  bool found_loss = false;
-  auto lose = [&](double writes) {
-    found_loss = true;
-    if (counts_loss) results_.lost += writes;
-  };
+double WriteCanary::Step(const absl::StatusOr<long long>& told, Instant begin, Instant end, const std::string& server) {
+  const double lost_before = results_.lost;
   if (gone_ && (gone_->server != server || end - gone_->since > kKnownWithin)) {
-    if (gone_->server != server) lose(gone_->writes);
+    if (gone_->server != server) results_.lost += gone_->writes;
     gone_.reset();
   }
   const absl::Status& status = told.status();
@@ -50,19 +45,19 @@ bool WriteCanary::Step(const absl::StatusOr<long long>& told, Instant begin, Ins
   results_.duration_seconds.reset();
   if (!told.ok()) {
     ++results_.errors;
-    return found_loss;
+    return results_.lost - lost_before;
   }
   ++results_.writes;
   results_.duration_seconds = Seconds(end - begin);
   if (last_ && *told <= *last_ && end - last_begin_ < ttl_) {
     const auto writes = static_cast<double>(*last_ - *told + 1);
-    if (server.empty() || server != server_) lose(writes);
+    if (server.empty() || server != server_) results_.lost += writes;
     else gone_ = {writes, server, end};
   }
   server_ = server;
   last_ = *told;
   last_begin_ = begin;
-  return found_loss;
+  return results_.lost - lost_before;
 }
 
 void WriteCanary::Show(Duration interval, Samples& out) const {

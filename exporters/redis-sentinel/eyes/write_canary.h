@@ -22,9 +22,8 @@ class WriteCanary {
   // One write: the number that it was told, or why not. Unauthenticated and PermissionDenied count
   // as errors, but not as time without service: that is not the master's doing.
   // `server`: process and history behind the write, as far as is known; "": not at all.
-  // Returns whether it has found a loss. Without `counts_loss`, the caller reports that instead of the counter.
-  bool Step(const absl::StatusOr<long long>& told, Instant begin, Instant end, const std::string& server = "",
-            bool counts_loss = true);
+  // Returns how many writes it has found lost.
+  double Step(const absl::StatusOr<long long>& told, Instant begin, Instant end, const std::string& server = "");
   void Show(Duration interval, Samples& out) const;
 
  private:

@@ -49,12 +49,10 @@ Next WriteCanaryEye::Look(const Deadline& deadline) {
   if (!Turn()) return {.status = {}, .at = begin + retry, .tried = false};
   auto told = Write(deadline);
   const Instant end = Clock::now();
-  const auto [server, durability] =
-      board_->With([&](const Deployment& d) { return std::pair(d.ServerOf(master_), d.DurabilityOf(master_)); });
-  // The counter pages, and the loss of data that may be a cache is only a ticket.
-  const bool found_loss = canary_.Step(told, begin, end, server, /*counts_loss=*/durability != Durability::kUnknown);
+  const std::string server = board_->With([&](const Deployment& d) { return d.ServerOf(master_); });
+  const double lost_writes = canary_.Step(told, begin, end, server);
   status_ = told.status();
-  board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_, found_loss}});
+  board_->Post({{"canary " + master_, begin, end}, WriteLook{master_, node_, status_, lost_writes}});
   const Duration pause = told.ok() ? options_.interval : retry;
   return {.status = status_, .at = begin + pause,
           .asks_again = connection_->asks_again()};

@@ -35,7 +35,8 @@ struct Scenario {
 inline constexpr Duration kShortestFailoverTimeout = std::chrono::seconds(2);
 
 inline constexpr char kMinReplicasRemedy[] =
-    "Set expected.min_replicas_to_write, or grant the exporter +config|get and set read_settings: true.";
+    "Set expected.min_replicas_to_write (SENTINEL_EXPECTED_MIN_REPLICAS_TO_WRITE), or grant the exporter +config|get "
+    "and set read_settings: true (SENTINEL_READ_SETTINGS).";
 
 // Adds the preconditions for the loss of the master: the failover, and a reboot that preempts it.
 void CheckMasterFailure(const Scenario& scenario, Checklist& list);

@@ -63,8 +63,9 @@ void CheckDiscovery(const Scenario& scenario, Checklist& list) {
     list.Met("discovery", absl::StrFormat("Sentinels that remain to announce the master: %d.", remaining),
              scenario.ViewsPolled());
   else if (views.empty() || std::ranges::any_of(views, has_surviving_peer))
-    list.Unknown("discovery", "None of the remaining Sentinels responds to the exporter.",
-                 "Check their connections on the status page, and the keys sentinel_auth and address_map.");
+    list.Unknown(
+        "discovery", "None of the remaining Sentinels responds to the exporter.",
+        "Check their connections on the status page, the Sentinels' login, and address_map (SENTINEL_ADDRESS_MAP).");
   else
     list.Failed("discovery", "No Sentinel remains, so clients cannot find the master.", scenario.ViewsPolled());
 }
@@ -166,7 +167,10 @@ void CheckScenario(const Scenario& scenario, Checklist& list) {
   const bool master_polled = set.nodes.Answer(master) != nullptr;
   if (!master_polled && !scenario.failed.nodes.empty())
     list.Unknown("master_polled", "The exporter has no current INFO from " + master + ".",
-                 set.options.redis_nodes ? "Raise query_timeout, or check the path to it." : "Set redis_nodes: true.");
+                 set.options.redis_nodes ? "Raise query_timeout (SENTINEL_QUERY_TIMEOUT), or check the path to it."
+                 : set.options.drop_in_server
+                     ? "A drop-in polls only the Sentinels. Run a further exporter with REDIS_SENTINELS."
+                     : "Set redis_nodes: true.");
   if (set.route != nullptr)
     CheckRoute(scenario, list);
   else

@@ -147,8 +147,9 @@ bool CheckQuorum(const Scenario& scenario, Checklist& list) {
     return CheckVotingRights(scenario, quorum.needed, list);
   }
   if (scenario.set.views.empty() || (quorum.obstacle == nullptr && quorum.reachable < quorum.needed)) {
-    list.Unknown("sentinel_quorum", "Too few of the remaining Sentinels respond to the exporter.",
-                 "Check their connections on the status page, and the keys sentinel_auth and address_map.");
+    list.Unknown(
+        "sentinel_quorum", "Too few of the remaining Sentinels respond to the exporter.",
+        "Check their connections on the status page, the Sentinels' login, and address_map (SENTINEL_ADDRESS_MAP).");
     return false;
   }
   if (quorum.obstacle == nullptr && !quorum.renamed.empty()) {
@@ -314,7 +315,8 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
                  "Start it with a configuration file that it can rewrite, or switch over first.");
     return {};
   }
-  if (promised == "none") return met("The data is declared to be a cache, so the master may restart empty.", 0);
+  if (scenario.set.durability == Durability::kCache)
+    return met("The data is a cache, so the master may restart empty.", 0);
   // The first rewrite creates the file, after a full copy or after the setting was switched on.
   if (master.aof_enabled == true && (master.aof_rewriting == true || master.aof_rewrite_ok == false)) {
     list.Unknown(kQuickReboot, "The append-only file of " + name + " is being rewritten, or its last rewrite failed.",
@@ -332,11 +334,12 @@ std::optional<double> CheckQuickReboot(const Scenario& scenario, Checklist& list
     list.Failed(kQuickReboot,
                 name +
                     " has no persistence. If it restarts before the failover, the replicas copy its empty data set. "
-                    "Switch over first, or set persistence: none for a cache.",
+                    "Switch over first, or set persistence: none for a cache (SENTINEL_PERSISTENCE).",
                 scenario.Polled(name), After::kByHand);
   } else if (!settings.saves_snapshots && promised != "rdb" && promised != "any") {
     list.Unknown(kQuickReboot, name + " has no append-only file, so a restart may empty it and its replicas.",
-                 "Set persistence to rdb or none, or grant the exporter +config|get and set read_settings: true.");
+                 "Set persistence to rdb or none (SENTINEL_PERSISTENCE), or grant the exporter +config|get and set "
+                 "read_settings: true (SENTINEL_READ_SETTINGS).");
   } else if (const std::optional<double> age = SnapshotAgeSeconds(scenario, name); !age) {
     list.Unknown(kQuickReboot, "The age of the snapshot on " + name + " is unknown.", "Run BGSAVE on it.");
   } else {
@@ -354,7 +357,7 @@ double CheckFormerMaster(const Scenario& scenario, Checklist& list) {
   const std::string& name = scenario.set.nodes.announced;
   // With min-replicas-to-write, it accepts writes only until the Sentinels have reconfigured the other replicas.
   if (scenario.InfoOf(name).good_replicas) return kReconnectSeconds;
-  if (scenario.set.options.persistence == "none") return 0;
+  if (scenario.set.durability == Durability::kCache) return 0;
   list.Met("former_master",
            "If " + name + " returns during the failover, it accepts and then discards up to " +
                RoundedInWords(kDemotionSeconds) + " of writes; min-replicas-to-write 1 reduces that.",
@@ -458,7 +461,7 @@ std::string WhyDowntimeIsLong(const Scenario& scenario, double sync_delay_second
   const double longest = std::max({shutdown, load, sync_delay_seconds});
   if (longest == 0 || ExcessiveDownAfterSeconds(scenario.set))
     return "The Sentinels wait " + RoundedInWords(DetectionSeconds(scenario)) +
-           ": lower down-after-milliseconds, or raise objectives.rto.";
+           ": lower down-after-milliseconds, or raise objectives.rto (SENTINEL_OBJECTIVES_RTO).";
   const std::string delay = RoundedInWords(longest);
   if (longest == shutdown) return "A shutdown would wait " + delay + " for a lagging replica: let it catch up first.";
   if (longest == load) return "After a quick restart, loading the data takes about " + delay + ": switch over first.";

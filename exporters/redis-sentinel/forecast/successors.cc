@@ -156,7 +156,7 @@ ServerComparison CompareWithMaster(const Scenario& scenario, const std::string& 
   return CompareServers(
       {master, PropertiesOf(scenario.MasterInfo(), of_master, of_replica)},
       {replica, PropertiesOf(scenario.InfoOf(replica), of_replica, of_master)},
-      RulesFor(scenario.MasterInfo(), scenario.InfoOf(replica), scenario.set.options.persistence == "none"),
+      RulesFor(scenario.MasterInfo(), scenario.InfoOf(replica), scenario.set.durability == Durability::kCache),
       std::min(scenario.Polled(master), scenario.Polled(replica)));
 }
 

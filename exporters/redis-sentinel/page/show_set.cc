@@ -40,6 +40,11 @@ const Metric kResets("redis_sentinel_dataset_resets_total", Type::kCounter,
                      "snapshot. A cache is not counted, nor is a single server with only snapshots and without the "
                      "key persistence.",
                      "master_name", "node");
+const Metric kRecentLostWrites("redis_sentinel_recent_lost_writes", Type::kGauge,
+                               "A lower bound of the confirmed writes in the latest loss of the last hour. failover: in a "
+                               "change of master. canary: only the canary has noticed it. 0 for a cache, and once the "
+                               "loss is accepted.",
+                               "master_name", "kind");
 const Metric kHarmful("redis_sentinel_rejections_harmful", Type::kGauge,
                       "Whether the node rejects a third or more of the work. clients: requests to the master that fail "
                       "with WRONGPASS, NOAUTH or NOPERM. writes: those that fail with OOM, NOREPLICAS or READONLY.",
@@ -75,7 +80,7 @@ std::vector<Found> ExportedCausesOf(const SetSnapshot& set) {
   const FaultLevel worst = WorstLevel(causes);
   if (set.headline.up == false && worst < FaultLevel::kOutage) causes.push_back({&kUnexplainedOutage, set.nodes.announced});
   if (!set.headline.up && worst < FaultLevel::kDanger) causes.push_back({&kUnconfirmed, set.nodes.announced});
-  causes.insert(causes.end(), set.losses.begin(), set.losses.end());
+  std::ranges::move(set.losses.Causes(set.nodes.announced, set.nodes.now.unix_seconds), std::back_inserter(causes));
   for (Found& found : causes) found.wording = TextOf(set.nodes, found);
   return causes;
 }
@@ -87,6 +92,8 @@ void ShowSet(const SetSnapshot& set, Samples& out) {
   ShowRedisObjectives(set.options, name, out);
   for (auto& [kind, incident] : set.incidents.by_kind()) out.Add(kIncidents, {name, kind}, incident.count);
   ExportFailovers(set, out);
+  out.Add(kRecentLostWrites, {name, "failover"}, set.losses.LostWrites(Removal::kFailover, nodes.now.unix_seconds));
+  out.Add(kRecentLostWrites, {name, "canary"}, set.losses.LostWrites(Removal::kCanary, nodes.now.unix_seconds));
   ShowNodes(nodes, set.options.redis_nodes, out);
   ShowRefusal(nodes, out);
   auto is_unchecked = [&](auto& trouble) { return trouble.found.cause == &kNewClientUnchecked && trouble.found.who == nodes.announced; };

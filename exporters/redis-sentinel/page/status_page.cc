@@ -186,6 +186,8 @@ std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& f
   const std::string& server = faults.at(0).who;
   if (set.removed) return "clients cannot find it through the Sentinels";
   if (faults.at(0).cause == &kFailsOften || faults.at(0).cause == &kRouteFailsOften) return faults.at(0).cause->is;
+  if (faults.at(0).cause->runbook == kLostData.runbook) return "data is missing";
+  if (faults.at(0).cause == &kWritesLost) return "it has lost writes";
   if (server.empty()) return "no failover is possible";
   if (std::ranges::count(faults, &kNoReplicaLeft, &Found::cause) > 0) return "no replica is left";
   const bool is_only = std::ranges::count(faults, server, &Found::who) == std::ssize(faults);
@@ -199,7 +201,9 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
                   {},
                   ""};
   auto is_note = [](const Found& found) { return found.fault().level == FaultLevel::kNote; };
-  std::ranges::stable_sort(causes, std::greater(), [](const Found& found) { return found.fault().level; });
+  // A present fault is more urgent than an event of the same level.
+  const auto urgency = [](const Found& found) { return std::pair(found.fault().level, found.cause != &kWritesLost); };
+  std::ranges::stable_sort(causes, std::greater(), urgency);
   for (auto& found : causes) {
     card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(set, found) + ".");
     const std::pair<std::string, std::string> advice(found.who.empty() ? "Do now" : "Do now on " + found.who,
@@ -352,8 +356,8 @@ std::vector<std::string> UnmetObjectives(const SetSnapshot& set) {
   const std::optional<double> down_after = ExcessiveDownAfterSeconds(set);
   if (!down_after) return {};
   return {"A failover cannot meet objectives.rto of " + RoundedInWords(objective) +
-          ", because down-after-milliseconds is " + RoundedInWords(*down_after) +
-          ". Lower that setting, or raise or remove the objective."};
+          ", because down-after-milliseconds is " + RoundedInWords(*down_after) + ". " +
+          std::string(kDownAfterTooLong.do_now)};
 }
 
 }  // namespace

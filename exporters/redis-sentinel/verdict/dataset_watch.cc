@@ -26,7 +26,32 @@ long long PossiblyExpired(const Dataset& before, const Info& info, bool was_away
   return at_load + std::min(before.expiring_keys - at_load, info.expired_keys_total.value_or(0));
 }
 
+DatabaseMask BitOf(const Database& database) { return 1U << (static_cast<unsigned>(database.number) % 32); }
+
+// CONFIG RESETSTAT starts the count again.
+bool WasCalled(Info::Number calls_before, Info::Number calls) { return calls_before && calls > 0 && calls != calls_before; }
+
 }  // namespace
+
+DatabaseMask MaskOf(const std::vector<Database>& databases) {
+  DatabaseMask mask = 0;
+  for (const Database& database : databases) mask |= BitOf(database);
+  return mask;
+}
+
+KeyCount CountKeys(const std::vector<Database>& databases, DatabaseMask mask) {
+  KeyCount count;
+  for (const Database& database : databases) {
+    if ((mask & BitOf(database)) == 0) continue;
+    count.all += static_cast<double>(database.keys);
+    count.permanent += static_cast<double>(database.keys - std::min(database.expires, database.keys));
+  }
+  return count;
+}
+
+JsonValue ToJson(const KeyCount& count) { return JsonObject{{"keys", count.all}, {"permanent", count.permanent}}; }
+
+KeyCount ReadKeyCount(JsonView saved) { return {saved["keys"].Number().value_or(0), saved["permanent"].Number().value_or(0)}; }
 
 JsonValue ToJson(const Dataset& dataset) {
   JsonObject saved{{"run_id", dataset.run_id},
@@ -35,11 +60,15 @@ JsonValue ToJson(const Dataset& dataset) {
                    {"keys", dataset.keys},
                    {"expiring_keys", dataset.expiring_keys}};
   if (dataset.evicted_keys_total) saved.emplace_back("evicted_keys", *dataset.evicted_keys_total);
-  if (!dataset.flushes_total) return saved;
+  if (dataset.removed_keys > 0) {
+    saved.emplace_back("removed_keys", dataset.removed_keys);
+    saved.emplace_back("baseline", ToJson(dataset.baseline));
+  }
   JsonArray databases;
   for (auto& database : std::span(dataset.databases).first(std::min(dataset.databases.size(), kMaxSavedDatabases)))
     databases.push_back(JsonObject{{"number", database.number}, {"keys", database.keys}, {"expires", database.expires}});
-  saved.emplace_back("flushes", *dataset.flushes_total);
+  saved.emplace_back("flushes", dataset.flushes_total);
+  saved.emplace_back("full_flushes", dataset.full_flushes_total);
   saved.emplace_back("databases", databases);
   return saved;
 }
@@ -50,6 +79,10 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
   auto count = [&](const char* key) { return std::max(0LL, saved[key].Integer().value_or(0)); };
   Dataset dataset{text("run_id"), text("replication_id"), count("offset_bytes"), count("keys"), count("expiring_keys")};
   dataset.flushes_total = saved["flushes"].Integer();
+  dataset.full_flushes_total = saved["full_flushes"].Integer();
+  dataset.removed_keys = saved["removed_keys"].Number().value_or(0);
+  const KeyCount size{static_cast<double>(dataset.keys), static_cast<double>(dataset.keys - dataset.expiring_keys)};
+  dataset.baseline = dataset.removed_keys > 0 ? ReadKeyCount(saved["baseline"]) : size;
   dataset.evicted_keys_total = saved["evicted_keys"].Integer();
   for (JsonView database : saved["databases"].Items()) {
     if (dataset.databases.size() == kMaxSavedDatabases) break;
@@ -59,30 +92,34 @@ std::optional<Dataset> ReadDataset(JsonView saved) {
   return dataset;
 }
 
-bool WasFlushed(const Dataset& before, const Info& info) {
-  // CONFIG RESETSTAT starts the count again. Without a flush, workers may have drained a queue.
-  const bool has_flushed = before.flushes_total && info.flushes_total > 0 && info.flushes_total != before.flushes_total;
-  if (before.run_id != info.run_id || !has_flushed || !info.databases) return false;
-  bool any_flushed = false, any_kept = false;
-  double flushed_permanent = 0, kept_permanent = 0;
+std::optional<Flush> FindFlush(const Dataset& before, const Info& info) {
+  constexpr double kMaxCanaries = 2;
+  // Without a flush, workers may have drained a queue.
+  if (!WasCalled(before.flushes_total, info.flushes_total) || !info.databases) return {};
+  std::vector<Database> emptied, others;
   for (auto& database : before.databases) {
     const auto found = std::ranges::find(*info.databases, database.number, &Database::number);
     const bool is_kept = found != info.databases->end() && found->keys > database.keys / 2;
-    const long long permanent = database.keys - std::min(database.expires, database.keys);
-    if (!is_kept && permanent > database.keys / 2) return true;
-    // A cache usually has a database other than the first, and the queue beside it may be empty.
-    if (!is_kept && database.number != 0 && permanent <= database.keys / 100) continue;
-    if (database.keys > 0) (is_kept ? any_kept : any_flushed) = true;
-    (is_kept ? kept_permanent : flushed_permanent) += static_cast<double>(permanent);
+    (is_kept ? others : emptied).push_back(database);
   }
-  return any_flushed && (!any_kept || flushed_permanent > kept_permanent);
+  const KeyCount lost = CountKeys(emptied), kept = CountKeys(others);
+  if (lost.all <= kept.all / 50) return {};
+  const bool took_all = WasCalled(before.full_flushes_total, info.full_flushes_total) || (kept.permanent == 0 && kept.all <= kMaxCanaries);
+  const bool took_store = lost.permanent > lost.all / 10 && lost.permanent >= kept.permanent / 2;
+  if (took_all || took_store) return Flush{.databases = MaskOf(emptied), .may_be_cache = false};
+  const bool mostly_expired = lost.permanent <= lost.all / 2;
+  const bool real_data_remains = kept.all >= lost.all || (kept.all >= lost.all / 100 && kept.permanent >= lost.permanent);
+  if (mostly_expired && real_data_remains) return {};
+  return Flush{.databases = MaskOf(emptied), .may_be_cache = true};
 }
 
-bool HasEvicted(const Dataset& before, const Info& info) {
-  return before.run_id == info.run_id && before.evicted_keys_total && info.evicted_keys_total > before.evicted_keys_total;
+long long EvictedKeys(const Dataset& before, const Info& info) {
+  const bool has_evicted = before.run_id == info.run_id && before.evicted_keys_total >= 0 && info.evicted_keys_total > before.evicted_keys_total;
+  return has_evicted ? *info.evicted_keys_total - *before.evicted_keys_total : 0;
 }
 
 bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served) {
+  missing_keys_ = 0;
   bool loads = info.loading.value_or(false) || info.async_loading.value_or(false) ||
                info.sync_in_progress.value_or(false);
   const auto keys = KeysOf(info);
@@ -96,6 +133,7 @@ bool DatasetWatch::Step(const Info& info, bool in_use, Instant at, const std::op
   // Workers may drain a queue between the restart and this poll. Of an append-only file, Redis counts only the base.
   const long long loaded = info.run_id == before->run_id || info.aof_enabled == true ? 0 : info.loaded_keys.value_or(0);
   const long long expected = before->keys - PossiblyExpired(*before, info, was_away);
+  missing_keys_ = expected - std::min(expected, std::max(*keys, loaded));
   // A count from the state file may be a quarter too high.
   return expected > before->keys / 4 && std::max(*keys, loaded) <= expected / 2;
 }

@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -8,21 +9,40 @@
 #include "common/text/json_writer.h"
 #include "exporters/redis-sentinel/info.h"
 
+// One bit for each database. Those beyond the first 32 share them.
+using DatabaseMask = std::uint32_t;
+inline constexpr DatabaseMask kAllDatabases = UINT32_MAX;
+DatabaseMask MaskOf(const std::vector<Database>& databases);
+
+struct KeyCount {
+  double all = 0;
+  double permanent = 0;  // Those without an expiry.
+};
+KeyCount CountKeys(const std::vector<Database>& databases, DatabaseMask mask = kAllDatabases);
+JsonValue ToJson(const KeyCount& count);
+KeyCount ReadKeyCount(JsonView saved);
+
 // The size of a node's data, and its place in the replication history.
 struct Dataset {
   std::string run_id, replication_id;
   long long offset_bytes = 0;
   long long keys = 0;
   long long expiring_keys = 0;
-  // These are kept only where flushes and evictions are faults.
+  // These are kept only for the data that clients have.
   std::vector<Database> databases = {};
-  Info::Number flushes_total = {}, evicted_keys_total = {};
+  Info::Number flushes_total = {}, full_flushes_total = {}, evicted_keys_total = {};
+  // Restarts and evictions have removed so many keys since the data had the size `baseline`, so that steps add up.
+  double removed_keys = 0;
+  KeyCount baseline = {};
 };
 
-// Whether a client has flushed a database since `before`, other than a cache beside the real data. Such a cache has mostly
-// keys that expire, and the remaining databases have at least as many keys without an expiry.
-bool WasFlushed(const Dataset& before, const Info& info);
-bool HasEvicted(const Dataset& before, const Info& info);
+struct Flush {
+  DatabaseMask databases;
+  bool may_be_cache;  // The real data may be in the remaining databases.
+};
+// The databases that a client has flushed since `before`, unless they were clearly a cache beside the real data.
+std::optional<Flush> FindFlush(const Dataset& before, const Info& info);
+long long EvictedKeys(const Dataset& before, const Info& info);
 
 JsonValue ToJson(const Dataset& dataset);
 std::optional<Dataset> ReadDataset(JsonView saved);
@@ -30,7 +50,7 @@ std::optional<Dataset> ReadDataset(JsonView saved);
 // Whether a node lost its data: a new process, another history or an offset that went back, and of
 // the keys half or more are gone with it. A master without persistence that is restarted at once
 // comes back empty, its Sentinels think nothing of it, and its replicas follow it. A restart that
-// brings the data back is none, nor is a FLUSHALL: see WasFlushed(). Keys that may have
+// brings the data back is none, nor is a FLUSHALL: see FindFlush(). Keys that may have
 // expired are not lost.
 class DatasetWatch {
  public:
@@ -39,6 +59,7 @@ class DatasetWatch {
   // A master that has not been in use for two minutes is compared with `last_served`, the data that
   // clients last had at any address. Returns whether it lost its data.
   bool Step(const Info& info, bool in_use, Instant at, const std::optional<Dataset>& last_served = {});
+  long long missing_keys() const { return missing_keys_; }  // Those that the last step found gone, however few.
   void CountReset() { ++resets_; }  // Only those that page are counted.
   double resets() const { return resets_; }
   const std::optional<Dataset>& last() const { return last_; }
@@ -46,5 +67,6 @@ class DatasetWatch {
  private:
   std::optional<Dataset> last_;  // when it was in use
   Instant last_at_{};
+  long long missing_keys_ = 0;
   double resets_ = 0;
 };

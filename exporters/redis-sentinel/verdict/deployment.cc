@@ -35,7 +35,7 @@ void WatchDropInServer(bool is_sentinel, DeploymentOptions& options) {
   const HostPort& server = options.drop_in_server.value();
   options.sentinels.assign(is_sentinel ? 1 : 0, {server.host, server.port});
   options.servers.assign(is_sentinel ? 0 : 1, server);
-  options.masters = is_sentinel ? std::set<std::string>() : std::set{options.name};
+  options.masters = is_sentinel ? options.drop_in_masters : std::set{options.name};
   options.redis_nodes = !is_sentinel;
 }
 
@@ -352,15 +352,9 @@ std::string Deployment::ServerOf(const std::string& name) const {
   auto set = sets_.find(name);
   if (set == sets_.end()) return "";
   const std::string& master = set->second.announced();
-  if (set->second.durability() == Durability::kCache) return master;  // It is expected to lose its data in a restart.
   const std::optional<NodeLook>& poll = set->second.members().nodes.Of(master).last;
   if (!poll || !poll->info) return "";
   return poll->info->run_id + "/" + poll->info->replication_id;
-}
-
-Durability Deployment::DurabilityOf(const std::string& name) const {
-  auto set = sets_.find(name);
-  return set == sets_.end() ? Durability::kUnknown : set->second.durability();
 }
 
 std::string Deployment::MasterOf(const std::string& node) const {

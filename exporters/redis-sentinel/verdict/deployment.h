@@ -38,7 +38,6 @@ class Deployment final : public ServiceVerdict {
   std::string ServerNameOf(const std::string& node) const;  // The name in `servers` behind which it was found, or "".
   std::string AnnouncedMaster(const std::string& name) const;  // where clients are sent, or ""
   std::string ServerOf(const std::string& name) const;  // process and history there, "" if not known
-  Durability DurabilityOf(const std::string& name) const;
   std::string MasterOf(const std::string& node) const;  // the first that knows it, or ""
   const std::map<std::string, ReplicationSet>& sets() const { return sets_; }
   // Leaves in `monitored`, the masters of a Sentinel, those to ask it for: of the allow-list, or as

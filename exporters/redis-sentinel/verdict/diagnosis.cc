@@ -172,7 +172,7 @@ std::optional<std::string> UnknownMasterOf(const WatchedNodes& nodes, const std:
 std::string TextOf(const WatchedNodes& nodes, const Found& found) {
   constexpr std::size_t kMaxAddressBytes = 72;
   auto address = found.cause->name == kUnknownMaster.name ? UnknownMasterOf(nodes, found.who) : std::nullopt;
-  if (!address) return std::string(found.cause->is);
+  if (!address) return std::string(found.is());
   // A client has chosen this text, and it reaches notifications.
   if (address->size() > kMaxAddressBytes || !ParseHostPort(*address).ok()) return std::string(found.cause->is);
   return "it has become a replica of " + *address + ", an unknown host";
@@ -336,6 +336,6 @@ std::vector<Found> RecentFaultsOf(const SetSnapshot& set) {
   for (const Service* service : {&set.service, set.route != nullptr ? &set.route->service() : nullptr})
     if (const auto repeated = service != nullptr ? service->RepeatedOutages(set.nodes.now) : std::nullopt)
       faults.push_back(*repeated);
-  faults.insert(faults.end(), set.losses.begin(), set.losses.end());
+  std::ranges::move(set.losses.Causes(set.nodes.announced, set.nodes.now.unix_seconds), std::back_inserter(faults));
   return faults;
 }

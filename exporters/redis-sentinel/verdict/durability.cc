@@ -1,5 +1,6 @@
 #include "exporters/redis-sentinel/verdict/durability.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -10,12 +11,24 @@ namespace {
 constexpr std::pair<Durability, std::string_view> kObservedNames[] = {
     {Durability::kCache, "cache"}, {Durability::kUnknown, "unknown"}, {Durability::kPresumed, "presumed"}};
 
+// A client asks for a flush, and the operator has allowed evictions. So these page only on the operator's word.
+constexpr RemovalRule kRemovalRules[] = {
+    {Removal::kReset, "lost_data", "a restart or a change of master", &kUndeclaredLoss, &kLostData, &kLostData},
+    {Removal::kOlderData, "older_data", "a restart from an older snapshot", &kUndeclaredLoss, &kLostData, &kLostData},
+    {Removal::kFlush, "data_flushed", "FLUSHDB or FLUSHALL", &kUnclearFlush, &kUnclearFlush, &kFlushed},
+    {Removal::kPartialFlush, "flushed", "the flush of a database", &kUnclearFlush, &kUnclearFlush, &kUnclearFlush},
+    {Removal::kMassEviction, "most_evicted", "evictions at maxmemory", &kUndeclaredLoss, &kUndeclaredLoss, &kLostData},
+    {Removal::kEviction, "evicted", "evictions at maxmemory", nullptr, nullptr, &kEvicted},
+    {Removal::kFailover, "writes_lost", "a change of master", &kWritesLost, &kWritesLost, &kWritesLost},
+    {Removal::kCanary, "canary", "a restart or a change of master", &kUndeclaredLoss, &kWritesLost, &kWritesLost}};
+
 }  // namespace
 
 Durability ObservedDurability(const Info& master, const NodeSettings* settings, bool has_replicas) {
-  if (has_replicas || master.aof_enabled == true) return Durability::kPresumed;
   const bool saves_nothing = master.aof_enabled == false && settings != nullptr && settings->saves_snapshots == false;
-  return saves_nothing ? Durability::kCache : Durability::kUnknown;
+  const bool evicts_any_key = master.memory_policy.starts_with("allkeys-");
+  if (saves_nothing && (evicts_any_key || !has_replicas)) return Durability::kCache;
+  return has_replicas || master.aof_enabled == true ? Durability::kPresumed : Durability::kUnknown;
 }
 
 std::optional<Durability> DeclaredDurability(const std::string& persistence) {
@@ -35,16 +48,17 @@ std::optional<Durability> ReadObservedDurability(JsonView saved) {
   return {};
 }
 
+const RemovalRule& RuleOf(Removal removal) { return *std::ranges::find(kRemovalRules, removal, &RemovalRule::removal); }
+
+std::optional<Removal> ReadRemoval(JsonView saved) {
+  for (const RemovalRule& rule : kRemovalRules)
+    if (saved.String() == rule.name) return rule.removal;
+  return {};
+}
+
 const Cause* CauseOfRemoval(Removal removal, Durability durability) {
-  switch (removal) {
-    case Removal::kReset:
-      if (durability == Durability::kCache) return nullptr;
-      return durability == Durability::kUnknown ? &kUndeclaredLoss : &kLostData;
-    // Many caches have replicas or an append-only file, so only the operator's word makes these two a fault.
-    case Removal::kFlush:
-      return durability == Durability::kDeclared ? &kFlushed : nullptr;
-    case Removal::kEviction:
-      return durability == Durability::kDeclared ? &kEvicted : nullptr;
-  }
-  return nullptr;
+  const RemovalRule& rule = RuleOf(removal);
+  if (durability == Durability::kCache) return nullptr;
+  if (durability == Durability::kUnknown) return rule.if_unknown;
+  return durability == Durability::kPresumed ? rule.if_presumed : rule.if_declared;
 }

@@ -10,7 +10,7 @@
 
 // Whether the data of a replication set is meant to last. That alone decides what a loss of it raises.
 enum class Durability {
-  kCache,     // The key `persistence` is none, or it is a single server that saves nothing.
+  kCache,     // The key `persistence` is none, or it saves nothing and is alone or evicts any key.
   kUnknown,   // It is a single server with snapshots, which Redis also makes of a cache by default.
   kPresumed,  // It has an append-only file or replicas.
   kDeclared,  // The key `persistence` says that it must last.
@@ -26,10 +26,24 @@ std::optional<Durability> ReadObservedDurability(JsonView saved);
 
 // The ways in which data vanishes.
 enum class Removal {
-  kReset,  // A restart, a full copy or a failover has left less data.
+  kReset,      // A restart, a full copy or a failover has left at most half of the keys.
+  kOlderData,  // A restart has lost the writes since the last snapshot.
   kFlush,
+  kPartialFlush,  // The flushed database may have been a cache beside the real data.
+  kMassEviction,
   kEviction,
+  kFailover,  // The new master lacks writes that the former one had confirmed.
+  kCanary,    // The canary's counter has gone back.
 };
 
-// Returns null if that is normal for such data.
+// What a removal raises. A cause is null if that is normal for such data, as everything is for a cache.
+struct RemovalRule {
+  Removal removal;
+  std::string_view name;      // In the state file.
+  std::string_view occasion;  // Follows "after".
+  const Cause *if_unknown, *if_presumed, *if_declared;
+};
+
+const RemovalRule& RuleOf(Removal removal);
+std::optional<Removal> ReadRemoval(JsonView saved);
 const Cause* CauseOfRemoval(Removal removal, Durability durability);

@@ -58,28 +58,28 @@ const NodeSettings* CurrentSettings(const NodeLook& look, const WatchedNode& nod
   return look.settings ? &*look.settings : node.settings.At(at);
 }
 
+// Whether the node shows the data that clients have. A replica stands in for a master that the exporter never reaches.
+bool ShowsServedData(const NodeLook& look, const Membership& members) {
+  const Info& info = look.info.value();
+  if (info.loading == true || info.async_loading == true || info.sync_in_progress == true) return false;
+  if (look.node == members.master()) return IsLoadedMaster(info);
+  const WatchedNode& master = members.nodes.Of(members.master());
+  const bool follows_master = info.link_up == true && info.master && members.IsMaster(*info.master);
+  return follows_master && master.last && master.answered == Instant();
+}
+
 }  // namespace
 
 IncidentWatch::IncidentWatch() : incidents_(IncidentKinds()) {}
 
 void IncidentWatch::Configure(const DeploymentOptions& options) {
-  declared_ = DeclaredDurability(options.persistence);
+  losses_.Configure(options);
   expects_replicas_ = options.expected_replicas > 0;
-  if (declared_ == Durability::kCache) ForgetDataset();
-  DropSettledLosses();
-}
-
-// The tickets ask the operator to set or correct the key `persistence`, so that ends them.
-void IncidentWatch::DropSettledLosses() {
-  if (declared_) losses_.Forget(kUndeclaredLoss);
-  if (declared_ == Durability::kCache) losses_.Forget(kLostData);
-  if (declared_ == Durability::kDeclared) return;
-  losses_.Forget(kFlushed);
-  losses_.Forget(kEvicted);
 }
 
 bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at,
                                 const Now& now) {
+  losses_.DropEnded(now.unix_seconds);
   const bool is_master = look.node == members.master();
   // If the master has been down since the start, only the state file can tell it from a server that takes its address.
   if (is_master && !look.info && node.run_id.empty() && !node.lineage.keys && served_) {
@@ -90,9 +90,8 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   const Info& info = *look.info;
   const bool restarted = is_master && HasRestarted(node, info);
   if (restarted) incidents_.Happened("restart", look.node, now.Unix(at));
-  if (declared_ == Durability::kCache) return restarted;
 
-  const bool is_serving = is_master && IsLoadedMaster(info);
+  const bool is_serving = ShowsServedData(look, members);
   const bool has_replicas = expects_replicas_ || members.nodes.all().size() > 1 || info.connected_replicas > 0;
   const Durability observed = ObservedDurability(info, CurrentSettings(look, node, at), has_replicas);
   // Otherwise a loss is judged by the set-up before it, because the server may have lost its configuration, too.
@@ -103,40 +102,91 @@ bool IncidentWatch::ObserveNode(const NodeLook& look, WatchedNode& node, const M
   const std::optional<Loss> lost_writes = restarted && !lost_keys ? LostInRestart(look, node) : std::nullopt;
   const bool is_older = is_serving && !has_replicas && served_ && members.nodes.stale_after() <= kLastPollWithin &&
                         HasLoadedOlderSnapshot(*served_, node.marks, info);
-  const bool was_reset = (lost_keys || lost_writes || is_older) && RecordLoss(Removal::kReset, look.node, at);
-  if (was_reset) {
-    if (CauseOfRemoval(Removal::kReset, durability()) == &kLostData) node.dataset.CountReset();
+  // An operator who restores a snapshot returns to older data on purpose.
+  const bool is_repair = is_serving && info.databases && losses_.DropRepaired(*info.databases, now.unix_seconds);
+  std::optional<Removal> reset;
+  if ((lost_writes || is_older) && !is_repair) reset = Removal::kOlderData;
+  if (lost_keys) reset = Removal::kReset;
+  const Cause* cause = reset ? CauseOfRemoval(*reset, durability()) : nullptr;
+  if (cause == &kLostData) node.dataset.CountReset();
+  if (cause != nullptr) {
     incidents_.Happened(lost_keys ? "dataset_reset" : "older_data", look.node, now.Unix(at));
     if (lost_writes) incidents_.Lost("older_data", *lost_writes);
   }
-  if (is_serving && served_) {
-    if (WasFlushed(*served_, info) && RecordLoss(Removal::kFlush, look.node, at))
-      incidents_.Happened("flush", look.node, now.Unix(at));
-    if (HasEvicted(*served_, info)) RecordLoss(Removal::kEviction, look.node, at);
+  const bool has_size = is_serving && info.databases && node.dataset.last();
+  if (has_size && served_)
+    CompareWithServed(look, node.dataset.missing_keys(), reset, now);
+  else if (is_master && reset)
+    RecordLoss({.removal = *reset, .node = look.node, .noticed = now.unix_seconds}, now);
+  if (has_size) RecordServed(*node.dataset.last(), info, observed);
+  return restarted || cause != nullptr;
+}
+
+void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_keys, std::optional<Removal> reset,
+                                      const Now& now) {
+  // The number of keys in a full server also varies with the size of their values.
+  constexpr double kMassEvictionShare = 0.8;
+  Dataset& before = served_.value();
+  const Info& info = look.info.value();
+  const std::vector<Database>& databases = info.databases.value();
+  const auto record = [&](Removal removal, DatabaseMask mask = kAllDatabases, KeyCount had = {}) {
+    const KeyCount left = had.all > 0 ? CountKeys(databases, mask) : KeyCount();
+    RecordLoss({.removal = removal,
+                .node = look.node,
+                .noticed = now.unix_seconds,
+                .databases = mask,
+                .had = had,
+                .left = left},
+               now);
+  };
+  const auto evicted = static_cast<double>(EvictedKeys(before, info));
+  if (evicted > 0) record(Removal::kEviction);
+  const double decline = before.baseline.all - CountKeys(databases).all;
+  before.removed_keys = std::min(decline, before.removed_keys + static_cast<double>(missing_keys) + evicted);
+  if (missing_keys > 0 && before.removed_keys > before.baseline.all / 2) reset = Removal::kReset;
+  if (evicted > 0 && before.removed_keys > before.baseline.all * kMassEvictionShare) reset = Removal::kMassEviction;
+
+  if (reset == Removal::kOlderData) {
+    const bool shows_in_keys = decline >= before.baseline.all / 10;
+    record(*reset, kAllDatabases, shows_in_keys ? before.baseline : KeyCount());
+  } else if (reset) {
+    const bool knows_databases = CountKeys(before.databases).all == before.baseline.all;
+    record(*reset, knows_databases ? MaskOf(before.databases) : kAllDatabases, before.baseline);
+    before.removed_keys = 0;
+  } else if (const auto flush = FindFlush(before, info); flush && durability() != Durability::kCache) {
+    record(flush->may_be_cache ? Removal::kPartialFlush : Removal::kFlush, flush->databases,
+           CountKeys(before.databases, flush->databases));
+    incidents_.Happened("flush", look.node, now.unix_seconds);
   }
-  if (is_serving && node.dataset.last()) RecordServed(*node.dataset.last(), info, observed);
-  return restarted || was_reset;
+  // The baseline follows a decline that is mostly the work of clients and expiry.
+  if (before.removed_keys < decline / 2) before.removed_keys = 0;
 }
 
-// With any other durability, the canary's own counter reports the loss.
-void IncidentWatch::ObserveCanary(const WriteLook& look, Instant at) {
-  if (look.found_loss && durability() == Durability::kUnknown) RecordLoss(Removal::kReset, look.node, at);
+void IncidentWatch::ObserveChange(const FailoverFact& change, double lost_writes, const Now& now) {
+  if (lost_writes > 0)
+    RecordLoss(
+        {.removal = Removal::kFailover, .node = change.to, .noticed = change.unix_seconds, .writes = lost_writes}, now);
 }
 
-bool IncidentWatch::RecordLoss(Removal removal, const std::string& node, Instant at) {
-  const Cause* cause = CauseOfRemoval(removal, durability());
-  if (cause == nullptr) return false;
-  losses_.Add(*cause, node, at);
-  ++dataset_revision_;
-  return true;
+void IncidentWatch::ObserveCanary(const WriteLook& look, const Now& now) {
+  losses_.DropEnded(now.unix_seconds);
+  if (look.lost_writes > 0)
+    RecordLoss(
+        {.removal = Removal::kCanary, .node = look.node, .noticed = now.unix_seconds, .writes = look.lost_writes}, now);
+}
+
+void IncidentWatch::RecordLoss(DataLoss loss, const Now& now) {
+  if (observed_) loss.observed = *observed_;
+  losses_.Add(loss, now.unix_seconds);
 }
 
 void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability observed) {
-  if (durability() == Durability::kDeclared) {
-    dataset.databases = master.databases.value_or(std::vector<Database>());
-    dataset.flushes_total = master.flushes_total;
-    dataset.evicted_keys_total = master.evicted_keys_total;
-  }
+  dataset.databases = master.databases.value();
+  dataset.flushes_total = master.flushes_total;
+  dataset.full_flushes_total = master.full_flushes_total;
+  dataset.evicted_keys_total = master.evicted_keys_total;
+  dataset.removed_keys = served_ ? std::max(0.0, served_->removed_keys) : 0;
+  dataset.baseline = dataset.removed_keys > 0 ? served_->baseline : CountKeys(dataset.databases);
   const bool is_similar = served_ && observed_ == observed && served_->replication_id == dataset.replication_id &&
                           served_->flushes_total == dataset.flushes_total &&
                           std::abs(dataset.keys - keys_at_revision_) <= keys_at_revision_ / 4;
@@ -147,21 +197,18 @@ void IncidentWatch::RecordServed(Dataset dataset, const Info& master, Durability
   ++dataset_revision_;
 }
 
-JsonValue IncidentWatch::Save(const Now& now) const {
+JsonValue IncidentWatch::Save() const {
   JsonObject saved;
   if (served_) saved.emplace_back("served", ToJson(*served_));
   if (observed_) saved.emplace_back("durability", ToJson(*observed_));
-  saved.emplace_back("losses", losses_.Save(now));
+  losses_.SaveTo(saved);
   return saved;
 }
 
-void IncidentWatch::Restore(JsonView saved, const Now& now) {
-  if (declared_ == Durability::kCache) return;
+void IncidentWatch::Restore(JsonView saved) {
   served_ = ReadDataset(saved["served"]);
   observed_ = ReadObservedDurability(saved["durability"]);
-  losses_.Recall(kLostData, "", saved["lost_unix_seconds"], now);  // Versions up to 0.4 saved only this time.
-  losses_.Restore(saved["losses"], now);
-  DropSettledLosses();
+  losses_.Restore(saved);
 }
 
 void IncidentWatch::ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now) {

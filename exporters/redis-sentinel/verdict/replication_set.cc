@@ -134,6 +134,8 @@ void ReplicationSet::Step(const RedisEvidence& e, const NodeLook& look, const No
   if (is_master) history_.ObserveSuccessor(look, e.end, service());
   if (split_brain_.proven()) history_.ResumeLoss(members_, service());
   history_.ObserveNode(e, *node, service());
+  if (!service().failovers().empty())
+    incidents_.ObserveChange(service().failovers().back(), history_.Figures().lost_low_writes.value_or(0), now);
   availability_.ObserveNode(e, look, outcome, same_process, ContextAt(now));
   if (is_master && result == Result::kFail) {
     last_failure_ = {{WhyDown(NodesAt(now)), look.node}};
@@ -230,7 +232,7 @@ void ReplicationSet::Step(const RedisEvidence& e, const EventLook& look, const N
 }
 
 void ReplicationSet::Step(const RedisEvidence& e, const WriteLook& look, const Now& now) {
-  incidents_.ObserveCanary(look, e.end);
+  incidents_.ObserveCanary(look, now);
   availability_.ObserveCanary(e, look, ContextAt(now));
 }
 
@@ -344,8 +346,8 @@ SetSnapshot ReplicationSet::Snapshot(const Now& now) const {
       .rival_masters = split_brain_.rivals(),
       .removed = sentinels.MasterRemoved(now.at),
       .promotion_failed = failover_.state().promotion_failed,
-      .durability = durability(),
-      .losses = incidents_.losses().At(now.at, announced()),
+      .durability = incidents_.durability(),
+      .losses = incidents_.losses(),
       .last_change = history_.Figures(),
       .diverging_master = former_master && split_brain_.proven() ? &*former_master : nullptr,
       .longest_split_brain_seconds = split_brain_.LongestEpisodeSeconds(now.at),
@@ -370,7 +372,7 @@ JsonObject ReplicationSet::Save(const Now& now) const {
   return {{"change", history_.Save()},
           {"told", members_.announcement.Save()},
           {"servers", size_.Save()},
-          {"data", incidents_.Save(now)},
+          {"data", incidents_.Save()},
           {"nodes", members_.nodes.Save(now)},
           {"second_masters", JsonArray(second_masters.begin(), second_masters.end())},
           {"renames_work", members_.nodes.renames_work()},
@@ -383,8 +385,8 @@ void ReplicationSet::Restore(JsonView saved, const Now& now) {
   members_.announcement.Restore(saved["told"]);
   size_.Restore(saved["servers"]);
   for (JsonView sentinel : saved["found_through"].Items()) found_through_.emplace(sentinel.String().value_or(""));
-  if (!HasSameSeeds()) return;
-  incidents_.Restore(saved["data"], now);
+  incidents_.Restore(saved["data"]);
+  if (!HasSameSeeds()) return incidents_.ForgetDataset();
   members_.nodes.Restore(saved["nodes"], now);
   // Sentinels that were reset or recreated since do not list them.
   std::size_t second_masters = 0;

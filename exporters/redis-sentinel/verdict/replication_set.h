@@ -30,7 +30,6 @@ class ReplicationSet {
   SetSnapshot Snapshot(const Now& now) const;
   const Membership& members() const { return members_; }
   const std::string& announced() const { return members_.master(); }
-  Durability durability() const { return incidents_.durability(); }
   bool wants_fast_polls(Instant now) const { return availability_.wants_fast_polls(now); }
   Service& service() { return availability_.service(); }
   const Service& service() const { return availability_.service(); }

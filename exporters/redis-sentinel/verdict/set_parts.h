@@ -16,7 +16,7 @@
 #include "exporters/redis-sentinel/verdict/failover_phases.h"
 #include "exporters/redis-sentinel/verdict/failover_progress.h"
 #include "exporters/redis-sentinel/verdict/membership.h"
-#include "exporters/redis-sentinel/verdict/recent_losses.h"
+#include "exporters/redis-sentinel/verdict/open_losses.h"
 
 // The smaller parts of ReplicationSet. Each is implemented in the file of its name.
 
@@ -28,31 +28,33 @@ class IncidentWatch {
 
   // `node` still holds the previous poll. Returns true if the master restarted or the node lost its data.
   bool ObserveNode(const NodeLook& look, WatchedNode& node, const Membership& members, Instant at, const Now& now);
-  void ObserveCanary(const WriteLook& look, Instant at);
+  // Takes the last change of master, whose loss may become known later, and grow.
+  void ObserveChange(const FailoverFact& change, double lost_writes, const Now& now);
+  void ObserveCanary(const WriteLook& look, const Now& now);
   void ObserveEvent(const SentinelEvent& event, const std::string& master, const Now& now);
 
   const Incidents& incidents() const { return incidents_; }
-  const RecentLosses& losses() const { return losses_; }
+  const OpenLosses& losses() const { return losses_; }
   // Of the data that clients last had.
-  Durability durability() const { return declared_.value_or(observed_.value_or(Durability::kPresumed)); }
+  Durability durability() const { return losses_.DurabilityOf(observed_.value_or(Durability::kPresumed)); }
 
-  // The master's data set and the recent losses survive a restart, as a JSON object.
-  JsonValue Save(const Now& now) const;
-  void Restore(JsonView saved, const Now& now);
+  // The master's data set and the open losses survive a restart, as a JSON object.
+  JsonValue Save() const;
+  void Restore(JsonView saved);
   const std::optional<Dataset>& served() const { return served_; }
   void ForgetDataset() { served_.reset(); }
   // Grows when the data set has another history or durability, has lost keys, or its size has changed by a quarter.
-  int dataset_revision() const { return dataset_revision_; }
+  int dataset_revision() const { return dataset_revision_ + losses_.revision(); }
 
  private:
-  // Returns false if such a removal is normal for this data.
-  bool RecordLoss(Removal removal, const std::string& node, Instant at);
+  void RecordLoss(DataLoss loss, const Now& now);
+  // Compares the data that clients have now with `served_`. `reset` is what the node's own history shows.
+  void CompareWithServed(const NodeLook& look, long long missing_keys, std::optional<Removal> reset, const Now& now);
   void RecordServed(Dataset dataset, const Info& master, Durability observed);
-  void DropSettledLosses();
 
   Incidents incidents_;
-  RecentLosses losses_;
-  std::optional<Durability> declared_, observed_;
+  OpenLosses losses_;
+  std::optional<Durability> observed_;
   bool expects_replicas_ = false;
   std::optional<Dataset> served_;  // Of the master, at whatever address it was.
   long long keys_at_revision_ = 0;

@@ -15,6 +15,7 @@
 #include "exporters/redis-sentinel/verdict/departure.h"
 #include "exporters/redis-sentinel/verdict/durability.h"
 #include "exporters/redis-sentinel/verdict/heard.h"
+#include "exporters/redis-sentinel/verdict/open_losses.h"
 #include "exporters/redis-sentinel/verdict/sentinel_registry.h"
 #include "exporters/redis-sentinel/verdict/watched.h"
 
@@ -67,7 +68,7 @@ struct SetSnapshot {
   std::optional<QuorumState> quorum = {};  // Absent if no Sentinel has been polled, or the master may be retired.
 
   Durability durability;
-  std::vector<Found> losses;  // See RecentLosses.
+  const OpenLosses& losses;
 
   ChangeFigures last_change;
   const Departure* diverging_master;  // The former master during a split brain, or null.

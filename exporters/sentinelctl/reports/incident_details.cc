@@ -124,7 +124,7 @@ std::string CausesQuery(const Outage& outage, int seconds) {
   // Findings about failover candidates, about the ports and about repetition are consequences, not causes.
   constexpr char kCauses[] =
       R"(ha_cause_info{cause!~"about_to_take_over|alone_afterwards|not_taken_over|only_by_hand|nobody_takes_over|)"
-      R"(successor_unknown|etcd_not_watched|former_leader_site|often_down|.+_port_astray"})";
+      R"(successor_unknown|etcd_not_watched|former_leader_site|often_down|writes_lost|.+_port_astray"})";
   const std::string repetitions = absl::StrFormat(R"(ha_cause_level_info{cause_alert=~"%s"})", kRepeatedOutageAlerts);
   std::string unrelated = of_application + " or " + during(repetitions);
   // The cause of a change without an outage is a note.

@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "exporters/redis-sentinel/eyes/write_canary.h"
 #include "tests/exporters/redis-sentinel/single_server.h"
+#include "tests/support/files.h"
 #include "tests/support/report.h"
 
 namespace durability_test {
@@ -11,8 +11,10 @@ namespace durability_test {
 using testing::HasSubstr;
 
 const std::string kPage = "lost_data danger RedisDatasetReset";
-const std::string kTicket = "undeclared_loss defect RedisNeedsAttention";
-const std::string kFlushTicket = "flushed defect RedisNeedsAttention";
+const std::string kTicket = "undeclared_loss defect RedisDataMayBeLost";
+const std::string kFlushTicket = "flushed defect RedisDataMayBeLost";
+const std::string kFlushPage = "flushed danger RedisDatasetReset";
+const std::string kWritesPage = "writes_lost danger RedisWritesLost";
 const std::string kNode = R"({master_name="mymaster",node=")" + k1 + R"("})";
 
 TEST(Durability, OnlyALossThatPagesIsCounted) {
@@ -68,30 +70,148 @@ TEST(Durability, ASingleServerThatCrashesLosesTheKeysSinceItsSnapshot) {
   }
 }
 
-TEST(Durability, AServerWithAReplicaIsNoCache) {
-  SingleServer server;
-  server.Saves(false, false);
-  server.info.connected_replicas = 1;
-  server.Run(5);
-  server.RestartEmpty();
-  server.info.connected_replicas = 0;
-  server.Run(5);
-  EXPECT_EQ(server.Faults(), kPage);
+TEST(Durability, AServerWithAReplicaIsACacheOnlyIfItEvictsAnyKey) {
+  for (const std::string policy : {"noeviction", "volatile-lru", "allkeys-lru"}) {
+    SingleServer server;
+    server.Saves(false, false);
+    server.info.memory_policy = policy;
+    server.info.connected_replicas = 1;
+    server.Run(5);
+    server.RestartEmpty();
+    server.info.connected_replicas = 0;
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), policy == "allkeys-lru" ? "" : kPage);
+  }
 }
 
-TEST(Durability, TheTicketNamesTheKeyAndEndsAfterAnHourOrOnceThatIsSet) {
-  for (const std::string persistence : {"", "none", "rdb"}) {
+TEST(Durability, TheKeyPersistenceSettlesTheTicket) {
+  for (const auto& [persistence, faults] :
+       std::map<std::string, std::string>{{"", kTicket}, {"none", ""}, {"rdb", kPage}}) {
     SingleServer server;
     server.Saves(false, true);
     server.Run(5);
     server.RestartEmpty();
-    server.Run(900);
-    EXPECT_THAT(RowOf(server.Status().now, "Why"), HasSubstr("the key persistence"));
+    server.Run(4000);
+    EXPECT_THAT(RowOf(server.Status().now, "Do now on " + k1), HasSubstr("SENTINEL_PERSISTENCE=none"));
     server.Declare(persistence);
-    EXPECT_EQ(server.Faults(), persistence.empty() ? kTicket : "");
-    server.Run(2710);
+    EXPECT_EQ(server.Faults(), faults);
+  }
+}
+
+TEST(Durability, OtherKeysRepairNoLoss) {
+  SingleServer server("aof");
+  server.Run(5);
+  server.RestartEmpty();
+  server.Run(5);
+  for (const Database& other : {Database{0, 900, 0}, Database{0, 9000, 9000}, Database{1, 9000, 0}}) {
+    server.info.databases = {other};
+    server.Run(100);
+    EXPECT_EQ(server.Faults(), kPage);
+  }
+}
+
+TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAMinute) {
+  SingleServer server("aof");
+  server.Run(5);
+  server.RestartEmpty();
+  server.Run(1);
+  server.info.databases = {{0, 2000, 0}};
+  server.Run(55);
+  EXPECT_EQ(server.Faults(), kPage);
+  server.Run(10);
+  EXPECT_EQ(server.Faults(), "");
+}
+
+TEST(Durability, StepsDownAddUpUnlessClientsMakeThem) {
+  for (const bool clients_delete : {false, true}) {
+    SingleServer server("aof");
+    server.Run(5);
+    for (const long long keys : {1400, 1100, 800}) {
+      EXPECT_EQ(server.Faults(), "");
+      if (!clients_delete || keys != 1100) server.RestartEmpty();
+      server.info.databases = {{0, keys, 0}};
+      server.Run(5);
+      server.RestartExporter();
+      server.Run(5);
+    }
+    EXPECT_EQ(server.Faults(), clients_delete ? "" : kPage);
+  }
+}
+
+TEST(Durability, EvictionsThatKeepTheSizeAreAnEventOnlyForADeclaredStore) {
+  for (const std::string persistence : {"", "aof"}) {
+    SingleServer server(persistence);
+    server.Run(100, [&] { *server.info.evicted_keys_total += 500; });
+    EXPECT_EQ(server.Faults(), persistence.empty() ? "" : "evicted defect RedisMemoryNearLimit");
+    server.Run(3610);
     EXPECT_EQ(server.Faults(), "");
   }
+}
+
+TEST(Durability, AnAcceptanceCoversNoLaterLoss) {
+  SingleServer server("aof");
+  server.Accept(NowAt(1000).unix_seconds);
+  server.Run(5);
+  EXPECT_EQ(server.Faults(), "acceptance_ahead defect RedisNeedsAttention");
+  server.RestartEmpty();
+  server.Run(2000);
+  server.RestartExporter();
+  server.Run(5);
+  EXPECT_EQ(server.Faults(), kPage);
+}
+
+// The server `k1` has 2000 keys and a busy client until `k2` takes over. That lacks the writes of the last seconds.
+struct Pair : Replay {
+  explicit Pair(const std::string& persistence) {
+    DeploymentOptions options = deployment.options();
+    options.persistence = persistence;
+    deployment.Configure(options);
+  }
+  void Run(int seconds, const std::string& master, long long keys) {
+    for (int i = 0; i < seconds; ++i) {
+      const double at = std::floor(end) + 1;
+      const auto count = static_cast<long long>(at);
+      Step(SentinelEvidence(at, at + 0.01, "10.88.0.11:26379", {ViewOf("10.88.0.11:26379", master, master == k2)}));
+      Info info = MasterInfo(count * 1000, master, master);
+      info.unsaved_changes = count * 10;
+      info.rdb_last_save_unix = 1;
+      info.databases = {{0, keys, 0}};
+      info.flushes_total = keys == 0;
+      if (master == k2) {
+        info.second_replication_id = k1;
+        info.second_offset_bytes = 15'001;
+      }
+      Step(NodeEvidence(at + 0.1, at + 0.11, master, info));
+    }
+  }
+  bool Has(const std::string& fault) const { return ExportedFaults(deployment, NowAt(end)).find(fault) != fault.npos; }
+};
+
+TEST(Durability, WritesLostInAFailoverAreACauseForAnHourExceptInACache) {
+  for (const std::string persistence : {"", "none", "aof"}) {
+    Pair pair(persistence);
+    pair.Run(20, k1, 2000);
+    pair.Run(5, k2, 2000);
+    for (const double away : {1, 3500, 100}) {
+      pair.RestartExporter(away);
+      pair.Run(5, k2, 2000);
+      const bool pages = persistence != "none" && pair.end < 3620;
+      EXPECT_EQ(pair.Has(kWritesPage), pages);
+      EXPECT_EQ(pair.Value("redis_sentinel_recent_lost_writes", R"({master_name="mymaster",kind="failover"})") > 0,
+                pages);
+    }
+  }
+}
+
+TEST(Durability, ALossOutlastsAFailoverAndIsRepairedOnTheNewMaster) {
+  Pair pair("aof");
+  pair.Run(5, k1, 2000);
+  pair.Run(10, k1, 0);
+  pair.Run(100, k2, 0);
+  EXPECT_TRUE(pair.Has(kFlushPage));
+  EXPECT_FALSE(pair.Has(kWritesPage));
+  pair.Run(1, k2, 1000);
+  EXPECT_FALSE(pair.Has(kFlushPage));
 }
 
 TEST(Durability, ALossStaysOnThePageWhileTheServerIsDown) {
@@ -103,45 +223,52 @@ TEST(Durability, ALossStaysOnThePageWhileTheServerIsDown) {
   server.RestartExporter();
   server.Run(10);
   EXPECT_EQ(server.Faults(), kPage + ",not_running outage RedisNoMaster");
-  EXPECT_THAT(RowOf(server.Status().now, "Also"), HasSubstr("it lost data"));
+  EXPECT_THAT(RowOf(server.Status().now, "Also"), HasSubstr("0 of 2000 keys"));
 }
 
-TEST(Durability, TheLossInAStateFileOfVersion04IsThatOfTheMaster) {
-  SingleServer server;
-  server.Run(5);
-  std::string saved = server.deployment.Save(NowAt(server.end));
-  const std::string losses = R"("losses":[])";
-  saved.replace(saved.find(losses), losses.size(), R"("lost_unix_seconds":)" + std::to_string(NowAt(0).unix_seconds));
-  server.deployment = Deployment(server.deployment.options());
-  ASSERT_TRUE(server.deployment.Restore(saved, NowAt(server.end)).ok());
-  server.Run(5);
-  EXPECT_EQ(server.Faults(), kPage);
+// These files lack the earlier size, so their loss is an event.
+TEST(Durability, TheLossInAReleasedStateFileStaysOpen) {
+  for (const std::string release : {"f00b85f7", "93d0b4f9"}) {
+    const std::string saved =
+        SourceText("tests/released/" + release + "/state-with-faults/redis-sentinel/redis-sentinel-exporter-jobs.json");
+    const Json file = Json::Parse(saved).value();
+    const double now = file.view()["saved_unix_seconds"].Number().value();
+    OpenLosses losses;
+    for (JsonView master : file.view()["masters"].Items()) losses.Restore(master["data"]);
+    EXPECT_EQ(losses.Causes(k1, now + 3000).at(0).cause->name, "lost_data");
+    EXPECT_TRUE(losses.Causes(k1, now + 3600).empty());
+  }
 }
 
 TEST(Durability, OnlyTheFlushOfACacheBesideTheRealDataIsQuiet) {
   struct Case {
     std::string what;
     std::vector<Database> before, after;
-    bool is_reported;
+    std::string faults;
+    bool flushes_all = false;
   };
   const std::vector<Case> cases = {
-      {"a job queue", {{0, 2000, 0}}, {{0, 3, 0}}, true},
-      {"a queue in the database of the cache", {{0, 2000, 1997}, {1, 50, 50}}, {{1, 50, 50}}, true},
-      {"a queue beside a larger store", {{0, 2000, 0}, {1, 50, 0}}, {{0, 2000, 0}}, true},
-      {"all sessions", {{0, 2000, 2000}}, {}, true},
-      {"a cache beside a queue", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, false},
-      {"a cache beside a drained queue", {{1, 2000, 1997}}, {}, false},
-      {"a cache beside a queue of one key", {{0, 1, 0}, {1, 2000, 1997}}, {{0, 1, 0}}, false},
-      {"a cache beside sessions", {{0, 50, 50}, {1, 2000, 2000}}, {{0, 50, 50}}, false},
-      {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, false}};
+      {"a job queue", {{0, 2000, 0}}, {{0, 3, 0}}, kFlushPage},
+      {"a job queue beside a cache", {{0, 500, 0}, {1, 2000, 1997}}, {{1, 2000, 1997}}, kFlushPage},
+      {"all sessions", {{1, 2000, 2000}}, {}, kFlushPage},
+      {"sessions beside the canary", {{0, 1, 1}, {1, 2000, 2000}}, {{0, 1, 1}}, kFlushPage},
+      {"sessions, and a counter that returns", {{0, 1, 0}, {1, 2000, 2000}}, {{0, 1, 0}}, kFlushPage, true},
+      {"a queue in the database of the cache", {{0, 2000, 1997}, {1, 50, 50}}, {{1, 50, 50}}, kFlushTicket},
+      {"a queue beside a larger store", {{0, 2000, 0}, {1, 50, 0}}, {{0, 2000, 0}}, kFlushTicket},
+      {"sessions or a cache beside a few keys", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, kFlushTicket},
+      {"a cache beside a queue", {{0, 50, 0}, {1, 2000, 1997}}, {{0, 40, 0}}, ""},
+      {"a small cache without expiry", {{0, 5000, 0}, {1, 20, 0}}, {{0, 5000, 0}}, ""},
+      {"a cache beside sessions", {{0, 50, 50}, {1, 2000, 2000}}, {{0, 50, 50}}, ""},
+      {"an empty database", {{0, 2000, 0}}, {{0, 2000, 0}}, ""}};
   for (const Case& c : cases) {
     SingleServer server("aof");
     server.info.databases = c.before;
     server.Run(5);
     server.info.databases = c.after;
     server.info.flushes_total = 1;
+    server.info.full_flushes_total = c.flushes_all;
     server.Run(5);
-    EXPECT_EQ(server.Faults(), c.is_reported ? kFlushTicket : "") << c.what;
+    EXPECT_EQ(server.Faults(), c.faults) << c.what;
   }
 }
 
@@ -155,9 +282,13 @@ TEST(Durability, AQueueThatWorkersDrainIsNoLoss) {
 }
 
 TEST(Durability, FlushesAreCountedByTheirCalls) {
-  EXPECT_EQ(ReadFlushes("# Commandstats\r\ncmdstat_flushdb:calls=2,usec=9,rejected_calls=5\r\n"
-                        "cmdstat_script|flush:calls=7\r\ncmdstat_flushall:calls=1,usec=9\r\n"),
-            3);
+  Info info;
+  ReadFlushes(
+      "# Commandstats\r\ncmdstat_flushdb:calls=2,usec=9,rejected_calls=5\r\n"
+      "cmdstat_script|flush:calls=7\r\ncmdstat_flushall:calls=1,usec=9\r\n",
+      info);
+  EXPECT_EQ(info.flushes_total, 3);
+  EXPECT_EQ(info.full_flushes_total, 1);
 }
 
 TEST(Durability, AStoreThatIsAboutToEvictIsNearItsLimit) {
@@ -171,21 +302,36 @@ TEST(Durability, AStoreThatIsAboutToEvictIsNearItsLimit) {
   }
 }
 
-TEST(Durability, TheCanarysLossOfUndeclaredDataIsTheTicket) {
-  WriteCanary canary(std::chrono::hours(1));
-  EXPECT_FALSE(canary.Step(50, At(0), At(0.1), "one process", /*counts_loss=*/false));
-  EXPECT_TRUE(canary.Step(20, At(1), At(1.1), "another", /*counts_loss=*/false));
-  Samples samples;
-  canary.Show(std::chrono::seconds(1), samples);
-  EXPECT_EQ(ValueIn(samples, "redis_sentinel_canary_lost_writes_total"), 0);
+const WriteLook kCanaryLoss{.master_name = "mymaster", .node = k1, .status = {}, .lost_writes = 3};
 
-  for (const bool snapshots : {false, true}) {
-    SingleServer server;
-    server.Saves(false, snapshots);
+TEST(Durability, TheCanarysLossIsJudgedLikeAnyOther) {
+  for (const auto& [persistence, faults] :
+       std::map<std::string, std::string>{{"", kTicket}, {"none", ""}, {"rdb", kWritesPage}}) {
+    SingleServer server(persistence);
+    server.Saves(false, true);
     server.Run(5);
-    server.Post(WriteLook{.master_name = "mymaster", .node = k1, .status = {}, .found_loss = true});
-    EXPECT_EQ(server.Faults(), snapshots ? kTicket : "");
+    server.Post(kCanaryLoss);
+    server.RestartExporter(3500);
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), faults);
+    server.Run(100);
+    EXPECT_EQ(server.Faults(), "");
   }
+}
+
+TEST(Durability, TheCanaryAddsNothingToAnEmptyRestartOrToItsRepair) {
+  SingleServer server("aof");
+  server.Run(5);
+  server.Post(kCanaryLoss);
+  server.RestartEmpty();
+  server.Run(100);
+  EXPECT_EQ(server.Faults(), kPage);
+  server.RestartEmpty();
+  server.info.databases = {{0, 2000, 0}};
+  server.Post(kCanaryLoss);
+  server.Run(1);
+  server.Post(kCanaryLoss);
+  EXPECT_EQ(server.Faults(), "");
 }
 
 }  // namespace durability_test

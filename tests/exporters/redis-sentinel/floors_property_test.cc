@@ -18,12 +18,12 @@ TEST(RedisFloors, VanishedDataIsReportedIfItIsMeantToLast) {
     std::string after[3];           // The cause after a restart, a flush and an eviction.
   };
   const std::vector<SetUp> set_ups = {{"", false, false, {"", "", ""}},
-                                      {"", false, true, {"undeclared_loss", "", ""}},
-                                      {"", false, std::nullopt, {"undeclared_loss", "", ""}},
-                                      {"", true, false, {"lost_data", "", ""}},
+                                      {"", false, true, {"undeclared_loss", "flushed", "undeclared_loss"}},
+                                      {"", false, std::nullopt, {"undeclared_loss", "flushed", "undeclared_loss"}},
+                                      {"", true, false, {"lost_data", "flushed", "undeclared_loss"}},
                                       {"none", true, true, {"", "", ""}},
-                                      {"rdb", false, true, {"lost_data", "flushed", "evicted"}},
-                                      {"aof", true, false, {"lost_data", "flushed", "evicted"}}};
+                                      {"rdb", false, true, {"lost_data", "flushed", "lost_data"}},
+                                      {"aof", true, false, {"lost_data", "flushed", "lost_data"}}};
   for (unsigned seed = 0; seed < 210; ++seed) {
     std::mt19937 random(seed);
     const SetUp& set_up = set_ups.at(seed % set_ups.size());
@@ -42,11 +42,22 @@ TEST(RedisFloors, VanishedDataIsReportedIfItIsMeantToLast) {
     server.info.databases = {{0, 1, 0}};
     server.Run(10);
     if (random() % 2 == 0) server.RestartExporter(static_cast<double>(random() % 100));
-    server.Run(static_cast<int>(10 + random() % 100));
+    server.Run(static_cast<int>(10 + random() % 4000));
 
-    const std::string faults = server.Faults();
+    const std::string faults = server.Faults().substr(server.Faults().rfind(',') + 1);  // "evicted" may precede it.
     EXPECT_EQ(faults.substr(0, faults.find(' ')), set_up.after[removal]) << "seed " << seed;
     EXPECT_EQ(server.Status().now.grade, faults.empty() ? Grade::kGood : Grade::kWarn) << "seed " << seed;
+
+    const auto ending = random() % 3;
+    if (ending == 0) server.info.databases = {{0, keys * 2 / 3, 0}};
+    if (ending == 1) server.Accept(NowAt(server.end).unix_seconds);
+    if (ending == 2) server.Declare("none");
+    server.Run(60);
+    EXPECT_EQ(server.Faults(), "") << "seed " << seed;
+    server.Declare(set_up.persistence);
+    server.RestartExporter();
+    server.Run(5);
+    EXPECT_EQ(server.Faults(), "") << "seed " << seed;
   }
 }
 

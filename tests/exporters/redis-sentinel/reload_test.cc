@@ -61,7 +61,8 @@ TEST(RedisReload, ReplacesTheEyesThatUseAChangedKey) {
           {"password: shop", "password: other", {"redis_application", "redis_route"}},
           {"command: GET a", "command: GET b", {"redis_application", "redis_route"}},
           {"read_settings: true", "read_settings: false", {"redis"}},
-          {"read_settings: true", "read_settings: true\n    persistence: aof", {"redis"}},
+          {"read_settings: true", "read_settings: true\n    persistence: none", {"redis"}},
+          {"read_settings: true", "read_settings: true\n    accept_data_loss: 2026-03-01T12:00:00Z", none},
           {"rto: 20s", "rto: 30s", none},
       },
       Learn);

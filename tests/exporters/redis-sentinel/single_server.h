@@ -8,7 +8,7 @@
 
 #include "tests/exporters/redis-sentinel/replay.h"
 
-// The exported causes above a note, such as "flushed defect RedisNeedsAttention", joined by commas.
+// The exported causes above a note, such as "flushed defect RedisDataMayBeLost", joined by commas.
 inline std::string ExportedFaults(const Deployment& deployment, const Now& now) {
   static const std::regex kLabels(
       R"re(cause="(\w+)",is=".*",cause_level="(defect|danger|outage)",cause_alert="(\w+)")re");
@@ -29,12 +29,17 @@ struct SingleServer : Replay {
   explicit SingleServer(const std::string& persistence = "") : Replay(WithoutSentinel({k1})) {
     Declare(persistence);
     info.databases = {{0, 2000, 0}};
-    info.flushes_total = info.evicted_keys_total = 0;
+    info.flushes_total = info.full_flushes_total = info.evicted_keys_total = 0;
   }
 
   void Declare(const std::string& persistence) {
     DeploymentOptions options = deployment.options();
     options.persistence = persistence;
+    deployment.Configure(options);
+  }
+  void Accept(double unix_seconds) {
+    DeploymentOptions options = deployment.options();
+    options.loss_accepted_unix_seconds = unix_seconds;
     deployment.Configure(options);
   }
   // `each_second` runs after the poll.

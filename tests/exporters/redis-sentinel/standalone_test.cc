@@ -236,7 +236,7 @@ TEST(Standalone, AWipedMasterIsNoticedAfterALongAbsenceAndAFurtherRestart) {
   for (double away : {86400, 10, 300}) {
     servers.RestartExporter(away);
     servers.Run({{k1, Holding(1, MasterInfo(0, "b", "restarted"))}});
-    EXPECT_EQ(servers.Status().now.runbook, away == 300 ? "" : "RedisDatasetReset") << away;
+    EXPECT_EQ(servers.Status().now.runbook, "RedisDatasetReset") << away;
   }
 }
 

@@ -8,6 +8,8 @@
 
 #include "common/app/drop_in.h"
 #include "common/endpoint/machines.h"
+#include "common/text/key_variable.h"
+#include "exporters/redis-sentinel/advised_keys.h"
 #include "exporters/redis-sentinel/config.h"
 #include "exporters/redis-sentinel/eyes/node_eye.h"
 #include "exporters/redis-sentinel/groups.h"
@@ -68,6 +70,31 @@ TEST(RedisDropIn, AcceptsEveryFormOfTheAddress) {
     EXPECT_FALSE(read.config.node.stream.tls) << text;
   }
   EXPECT_EQ(ToText(Read(Values{}).config.servers.at(0)), "localhost:6379");
+}
+
+TEST(RedisDropIn, EachAdvisedKeyReachesTheConfiguration) {
+  for (const std::string_view key : RedisAdvisedKeys()) {
+    const ScopedVariables variables(Values{{VariableOfKey(key), "1"}});
+    EXPECT_THAT(RedisExporter().configuration().value().yaml,
+                HasSubstr(std::string(key.substr(key.find('.') + 1)) + ": "));
+  }
+}
+
+TEST(RedisDropIn, AdvisedKeysOfEachTypeAreRead) {
+  const Read read(Values{{"REDIS_ADDR", "cache:26379"},
+                         {"SENTINEL_PERSISTENCE", "none"},
+                         {"SENTINEL_CANARY_ENABLED", "true"},
+                         {"SENTINEL_EXPECTED_REPLICAS", "2"},
+                         {"SENTINEL_OBJECTIVES_RTO", "1m"},
+                         {"SENTINEL_PREFIX", "shop"},
+                         {"SENTINEL_MASTERS", "a,b"},
+                         {"SENTINEL_ADDRESS_MAP", "10.0.0.1:6379=192.0.2.1:7000"}});
+  EXPECT_EQ(read.config.persistence, "none");
+  EXPECT_EQ(read.config.canary.interval, 1s);
+  EXPECT_EQ(read.config.expected_replicas, 2);
+  EXPECT_EQ(read.config.rto_objective_seconds, 60);
+  EXPECT_EQ(read.config.address_map.Dialled({"10.0.0.1", 6379}).port, 7000);
+  EXPECT_THAT(Deployment(read.config).options().masters, ElementsAre("a", "b"));
 }
 
 TEST(RedisDropIn, NamesTheDeploymentAfterItsServer) {

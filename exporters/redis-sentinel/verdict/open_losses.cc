@@ -1,0 +1,151 @@
+#include "exporters/redis-sentinel/verdict/open_losses.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "absl/strings/str_format.h"
+#include "exporters/redis-sentinel/causes.h"
+
+namespace {
+
+constexpr std::size_t kMaxOpenLosses = 8;  // The state file must stay small even with 200 masters.
+// Clients recreate the few keys of a queue at once, but not its jobs. A scrape must see the loss all the same.
+constexpr double kShortestLossSeconds = 60;
+constexpr double kSameIncidentSeconds = 60;
+
+bool IsSameIncident(double one, double other) { return std::abs(one - other) < kSameIncidentSeconds; }
+
+double LostKeys(const DataLoss& loss) { return loss.had.all - loss.left.all; }
+
+bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
+
+// A cache that fills again does not replace the keys without an expiry.
+bool IsRepaired(const DataLoss& loss, const std::vector<Database>& databases) {
+  const KeyCount keys = CountKeys(databases, loss.databases);
+  const double lost_permanent = loss.had.permanent - loss.left.permanent;
+  const bool has_permanent =
+      lost_permanent < LostKeys(loss) / 100 || IsBack(keys.permanent - loss.left.permanent, lost_permanent);
+  return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) && has_permanent;
+}
+
+std::string ObservationOf(const DataLoss& loss) {
+  const std::string_view occasion = RuleOf(loss.removal).occasion;
+  if (LostKeys(loss) <= 0) return absl::StrFormat("data was missing after %s within the last hour", occasion);
+  return absl::StrFormat("%.0f of %.0f keys were left after %s", loss.left.all, loss.had.all, occasion);
+}
+
+}  // namespace
+
+void OpenLosses::Configure(const DeploymentOptions& options) {
+  declared_ = DeclaredDurability(options.persistence);
+  acceptance_.Configure(options.loss_accepted_unix_seconds);
+}
+
+const Cause* OpenLosses::CauseOf(const DataLoss& loss, double now) const {
+  const bool has_expired = IsEvent(loss) && std::abs(now - loss.noticed) >= kEventSeconds;
+  if (has_expired || acceptance_.Covers(loss.noticed, now)) return nullptr;
+  return CauseOfRemoval(loss.removal, DurabilityOf(loss.observed));
+}
+
+void OpenLosses::DropEnded(double now) {
+  acceptance_.Observe(now);
+  revision_ += std::erase_if(losses_, [&](const DataLoss& loss) { return CauseOf(loss, now) == nullptr; }) > 0;
+}
+
+bool OpenLosses::DropRepaired(const std::vector<Database>& databases, double now) {
+  const auto is_repaired = [&](const DataLoss& loss) { return IsRepaired(loss, databases); };
+  const auto repaired = std::ranges::find_if(losses_, is_repaired);
+  if (repaired == losses_.end()) return false;
+  const bool has_evicted_keys = repaired->removal == Removal::kMassEviction;
+  std::erase_if(losses_, [&](const DataLoss& loss) {
+    if (loss.removal == Removal::kEviction) return has_evicted_keys;
+    return is_repaired(loss) && std::abs(now - loss.noticed) >= kShortestLossSeconds;
+  });
+  ExplainCanary(now);
+  ++revision_;
+  return true;
+}
+
+void OpenLosses::ExplainCanary(double replaced) {
+  last_replaced_ = replaced;
+  std::erase_if(losses_, [&](const DataLoss& loss) {
+    return loss.removal == Removal::kCanary && IsSameIncident(loss.noticed, replaced);
+  });
+}
+
+void OpenLosses::Add(const DataLoss& loss, double now) {
+  const auto is_known = [&](const DataLoss& other) {
+    return other.removal == loss.removal && other.noticed == loss.noticed && other.writes == loss.writes;
+  };
+  if (CauseOf(loss, now) == nullptr || std::ranges::any_of(losses_, is_known)) return;
+  if (loss.removal == Removal::kCanary && IsSameIncident(loss.noticed, last_replaced_)) return;
+
+  if (loss.removal == Removal::kReset || loss.removal == Removal::kOlderData || loss.removal == Removal::kFailover)
+    ExplainCanary(loss.noticed);
+  std::erase_if(losses_, [&](const DataLoss& other) { return other.removal == loss.removal && IsEvent(other); });
+  if (losses_.size() >= kMaxOpenLosses) {
+    const auto importance = [](const DataLoss& other) { return std::pair(IsEvent(other), LostKeys(other)); };
+    losses_.erase(std::ranges::min_element(losses_, {}, importance));
+  }
+  losses_.push_back(loss);
+  ++revision_;
+}
+
+std::vector<Found> OpenLosses::Causes(const std::string& master, double now) const {
+  std::vector<Found> causes;
+  for (const DataLoss& loss : losses_) {
+    const Cause* cause = CauseOf(loss, now);
+    const std::string& node = loss.node.empty() ? master : loss.node;
+    if (cause == nullptr || node.empty()) continue;
+    // The first loss of a kind names the fault, and the advice covers the later ones too.
+    auto found = std::ranges::find(causes, cause, &Found::cause);
+    if (found == causes.end()) found = causes.insert(found, {.cause = cause, .who = node});
+    if (cause == &kEvicted || cause == &kWritesLost) continue;
+    if (found->wording.empty()) found->wording = ObservationOf(loss);
+    found->detail = AcceptanceAdvice("accept_data_loss", loss.noticed);
+  }
+  if (acceptance_.IsAhead(now) && !master.empty()) causes.push_back({.cause = &kAcceptanceAhead, .who = master});
+  return causes;
+}
+
+double OpenLosses::LostWrites(Removal removal, double now) const {
+  const auto loss = std::ranges::find(losses_, removal, &DataLoss::removal);
+  return loss != losses_.end() && CauseOf(*loss, now) == &kWritesLost ? loss->writes : 0;
+}
+
+void OpenLosses::SaveTo(JsonObject& saved) const {
+  JsonArray losses;
+  for (const DataLoss& loss : losses_)
+    losses.push_back(JsonObject{{"cause", RuleOf(loss.removal).name},
+                                {"node", loss.node},
+                                {"unix_seconds", loss.noticed},
+                                {"durability", ToJson(loss.observed)},
+                                {"databases", static_cast<long long>(loss.databases)},
+                                {"had", ToJson(loss.had)},
+                                {"left", ToJson(loss.left)},
+                                {"writes", loss.writes}});
+  saved.emplace_back("losses", losses);
+  saved.emplace_back("acceptance", acceptance_.Save());
+}
+
+void OpenLosses::Restore(JsonView saved) {
+  constexpr std::size_t kMaxNodeBytes = 300;
+  acceptance_.Restore(saved["acceptance"]);
+  if (const auto noticed = saved["lost_unix_seconds"].Number())  // Versions up to 0.4 saved only this time.
+    losses_.push_back({.removal = Removal::kReset, .node = "", .noticed = *noticed});
+  for (JsonView entry : saved["losses"].Items()) {
+    // Earlier versions saved the cause instead of the durability.
+    const bool was_undeclared = entry["cause"].String() == kUndeclaredLoss.name;
+    const Durability implied = was_undeclared ? Durability::kUnknown : Durability::kPresumed;
+    const std::optional<Removal> removal = was_undeclared ? Removal::kReset : ReadRemoval(entry["cause"]);
+    if (!removal || losses_.size() >= kMaxOpenLosses) continue;
+    losses_.push_back({.removal = *removal,
+                       .node = std::string(entry["node"].String().value_or("").substr(0, kMaxNodeBytes)),
+                       .noticed = entry["unix_seconds"].Number().value_or(0),
+                       .observed = ReadObservedDurability(entry["durability"]).value_or(implied),
+                       .databases = static_cast<DatabaseMask>(entry["databases"].Integer().value_or(kAllDatabases)),
+                       .had = ReadKeyCount(entry["had"]),
+                       .left = ReadKeyCount(entry["left"]),
+                       .writes = entry["writes"].Number().value_or(0)});
+  }
+}

@@ -1,0 +1,54 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/verdict/lost_data.h"
+#include "exporters/redis-sentinel/options.h"
+#include "exporters/redis-sentinel/verdict/dataset_watch.h"
+#include "exporters/redis-sentinel/verdict/durability.h"
+
+// What was observed of one loss.
+struct DataLoss {
+  Removal removal;
+  std::string node;  // The master at that time. Versions up to 0.4 did not save it.
+  double noticed = 0;
+  Durability observed = Durability::kPresumed;  // Before the loss, which may take the configuration with it.
+  DatabaseMask databases = kAllDatabases;
+  KeyCount had = {}, left = {};  // In these databases. Both are 0 unless the number of keys shows the loss.
+  double writes = 0;
+};
+
+// The losses of a replication set that are neither repaired nor accepted. They outlast failovers and restarts of the
+// exporter. One whose repair would not show in the number of keys is an event. Times are Unix seconds.
+class OpenLosses {
+ public:
+  void Configure(const DeploymentOptions& options);
+  Durability DurabilityOf(Durability observed) const { return declared_.value_or(observed); }
+
+  // Call it with each piece of evidence, before adding the losses that it shows.
+  void DropEnded(double now);
+  // Takes the data that clients have now. Returns whether that repairs a loss.
+  bool DropRepaired(const std::vector<Database>& databases, double now);
+  // A further event replaces the last one of its kind.
+  void Add(const DataLoss& loss, double now);
+
+  std::vector<Found> Causes(const std::string& master, double now) const;
+  // The writes of such an event, while it pages.
+  double LostWrites(Removal removal, double now) const;
+
+  void SaveTo(JsonObject& saved) const;
+  void Restore(JsonView saved);
+  int revision() const { return revision_ + acceptance_.revision(); }
+
+ private:
+  const Cause* CauseOf(const DataLoss& loss, double now) const;  // Null if it has ended, or does not matter.
+  // A loss or a repair has replaced the data at that time, so the canary's loss is no further one.
+  void ExplainCanary(double replaced);
+
+  std::optional<Durability> declared_;
+  Acceptance acceptance_;
+  std::vector<DataLoss> losses_;  // The oldest is first.
+  double last_replaced_ = 0;
+  int revision_ = 0;
+};

@@ -1,0 +1,217 @@
+"""Redis loses data in restarts, flushes, evictions and failovers. Unless it has Sentinels, the exporter is a drop-in."""
+import re
+from typing import Optional
+
+from rig.machines import Machine
+from rig.redis import NAME, NODE_PORT, PASSWORD, SENTINEL_PORT, RedisDeployment, Settings, add_redis, ask, connect
+from rig.waiting import until
+from table import Store, Table
+from trial import Trial
+
+PAGE, TICKET = "RedisDatasetReset", "RedisDataMayBeLost"
+KEYS = 5000
+ALL_GONE = f"of {KEYS} keys were left"
+AOF = "appendonly yes"
+EVICTING = ("maxmemory 50mb", "maxmemory-policy allkeys-lru")
+NO_DELAY = "repl-diskless-sync-delay 0"
+# The sections of the procedure that load a copy.
+SNAPSHOT, APPENDED, CUT = "Load a snapshot", "Load an append-only file", "Cut off a flush"
+
+
+def ask_in(machine: Machine, database: int, *words: object) -> object:
+    connection = connect(machine.address)
+    connection.ask("SELECT", database)
+    return connection.ask(*words)
+
+
+def fill(machine: Machine, database: int = 0, keys: int = KEYS, expires: bool = False) -> None:
+    expiry = ", 'EX', 86400" if expires else ""
+    script = f"for i = 1, {keys} do redis.call('SET', 'key ' .. i, string.rep('x', 1000){expiry}) end"
+    until("the keys are written", lambda: ask_in(machine, database, "EVAL", script, 0) is None, 30)
+
+
+def start(machine: Machine, *lines: str, volume: str = "data") -> Machine:
+    machine.run("mkdir", "-p", volume)
+    add_redis(machine, f"dir {volume}", *lines)
+    until("the server responds", lambda: ask(machine, "PING"), 30)
+    return machine
+
+
+def watch(trial: Trial, machine: Machine, persistence: str = "") -> None:
+    trial.watch(None, [f"REDIS_ADDR={machine.address}", f"SENTINEL_PERSISTENCE={persistence}"])
+
+
+def single(trial: Trial, *lines: str, persistence: str = "") -> Machine:
+    machine = start(trial.machine("a"), *lines)
+    fill(machine)
+    watch(trial, machine, persistence)
+    return machine
+
+
+def with_sentinel(trial: Trial, persistence: str) -> RedisDeployment:
+    nodes = [trial.machine(name) for name in "ab"]
+    redis = RedisDeployment(nodes, [trial.machine("s")], Settings(nodes=[AOF, NO_DELAY], quorum=1, down_after_seconds=10))
+    fill(nodes[0])
+    trial.watch(None, [f"REDIS_SENTINELS={redis.sentinels[0].address}:{SENTINEL_PORT}", f"REDIS_PASSWORD={PASSWORD}",
+                       f"SENTINEL_PASSWORD={PASSWORD}", f"SENTINEL_PERSISTENCE={persistence}"])
+    return redis
+
+
+def restore(trial: Trial, source: Machine, *sections: str, master: Optional[Machine] = None, database: int = 0) -> None:
+    """Follows the runbook with the files of `source`."""
+    master = master or source
+    procedure = trial.runbook("procedures/redis-restore")
+    words = {"DATA": "data", "COPY": source.directory + "-copy", "WORK": source.path("work"), "HOST": master.address,
+             "PORT": str(NODE_PORT), "USER": "default", "PASSWORD": PASSWORD}
+
+    def filled(command: str) -> str:
+        return re.sub(r"\b[A-Z]+\b", lambda word: words.get(word[0], word[0]), command)
+
+    def block(section: str, language: str = "sh") -> str:
+        return filled(re.search(rf"# {section}\n.*?```{language}\n(.*?)```", procedure, re.S)[1])
+
+    def in_session(command: str) -> str:
+        return source.run("sh", "-ec", "cd work\n" + block("Move the keys"), stdin=f"\n{command}\n")
+
+    source.run("sh", "-ec", filled(re.search(r"`(cp .*?)`", trial.runbook(PAGE))[1]))
+    source.run("sh", "-ec", "".join(map(block, ("Load the copy", *sections))))
+    until("the copy is loaded", lambda: "loading:0" in in_session("INFO persistence").split(), 30)
+    reply = in_session(block("Move the keys", "redis"))
+    in_session("SHUTDOWN NOSAVE")
+    restored = ask_in(master, database, "EXISTS", *(f"key {number + 1}" for number in range(KEYS)))
+    assert restored == KEYS, f"{restored} of {KEYS} keys are back: {reply}"
+
+
+class Sessions(Store):
+    """They expire, and are in database 1, as in the reference design. Database 2 has a small cache without expiry."""
+    PAGE, TICKET, OBSERVATION = PAGE, "RedisNeedsAttention", "keys were left after FLUSHDB or FLUSHALL"
+
+    def __init__(self, trial: Trial) -> None:
+        super().__init__(trial)
+        self.server = start(trial.machine("a"), AOF)
+        fill(self.server, database=1, expires=True)
+        fill(self.server, database=2, keys=20)
+        watch(trial, self.server, "aof")
+
+    def lose(self) -> None:
+        ask(self.server, "flushall", "async")
+        ask(self.server, "SET", "later", 1)
+
+    def do_routine_work(self) -> None:
+        ask_in(self.server, 2, "FLUSHDB")
+        self.trial.exporter.scrape()  # It polls the server before the restart.
+        self.server.restart("redis")
+
+    def repair(self) -> None:
+        restore(self.trial, self.server, CUT, APPENDED, database=1)
+        assert ask(self.server, "GET", "later") and ask_in(self.server, 1, "TTL", "key 1") > 0
+
+    def check_usual_series(self) -> None:
+        assert self.trial.exporter.scrape().get("redis_up") == 1
+
+
+TABLE = Table("redis-sentinel", "redis", Sessions)
+
+
+@TABLE.add
+def flush_with_snapshots(trial: Trial) -> None:
+    server = single(trial, persistence="rdb")
+    ask(server, "SAVE")
+    ask(server, "FLUSHDB")
+    trial.expect_page(PAGE, ALL_GONE)
+    restore(trial, server, SNAPSHOT)
+    trial.expect_end()
+
+
+@TABLE.add
+def appendonly_switched_on(trial: Trial) -> None:
+    server = start(single(trial), AOF)
+    trial.expect_ticket(TICKET, ALL_GONE)
+    restore(trial, server, SNAPSHOT)
+    trial.expect_end()
+
+
+@TABLE.add
+def undeclared_flush(trial: Trial) -> None:
+    server = single(trial, AOF)
+    ask(server, "EVAL", "redis.call('FLUSHALL') redis.call('SET', 'later', 1)", 0)
+    trial.expect_ticket(TICKET, ALL_GONE)
+    restore(trial, server, CUT, APPENDED)
+    trial.expect_end()
+
+
+@TABLE.add
+def volume_lost_under_canary(trial: Trial) -> None:
+    server = single(trial, AOF)
+    trial.set_variable("SENTINEL_CANARY_ENABLED=true")
+    until("the canary writes", lambda: trial.exporter.scrape().get("redis_sentinel_canary_writes_total") > 3, 30)
+    start(server, AOF, volume="new")
+    trial.expect_page(PAGE, "after a restart")
+    start(server, AOF)
+    trial.expect_end()
+
+
+@TABLE.add
+def declared_a_cache_afterwards(trial: Trial) -> None:
+    start(single(trial, AOF, *EVICTING), AOF, *EVICTING, volume="new")
+    trial.expect_page(PAGE, ALL_GONE)
+    trial.set_variable(trial.advice("SENTINEL_PERSISTENCE=none"))
+    trial.expect_end()
+
+
+@TABLE.add
+def evicted(trial: Trial) -> None:
+    server = single(trial, *EVICTING, persistence="rdb")
+    ask(server, "SAVE")
+    ask(server, "CONFIG", "SET", "maxmemory", "2mb")
+    trial.expect_page(PAGE, "after evictions")
+    ask(server, "CONFIG", "SET", "maxmemory", "50mb")
+    restore(trial, server, SNAPSHOT)
+    trial.expect_end()
+
+
+@TABLE.add
+def cache_with_replica(trial: Trial) -> None:
+    lines = ('save ""', NO_DELAY, *EVICTING)
+    master = start(trial.machine("a"), *lines)
+    start(trial.machine("b"), *lines, f"replicaof {master.address} {NODE_PORT}")
+    fill(master, expires=True)
+    watch(trial, master)
+    start(master, *lines, volume="new")
+    trial.expect_quiet()
+
+
+@TABLE.add
+def flush_and_switchover(trial: Trial) -> None:
+    redis = with_sentinel(trial, "aof")
+    old, new = redis.nodes
+    ask(old, "FLUSHALL")
+    trial.expect_page(PAGE, ALL_GONE)
+    old.run("sh", "-c", "mkdir data && cp -a appendonlydir data")  # The former master may rewrite its file.
+    redis.ask_sentinel(redis.sentinels[0], "FAILOVER", NAME)
+    trial.expect_lasting(PAGE, 60)
+    restore(trial, old, CUT, APPENDED, master=new)
+    until("the replica has the keys", lambda: ask(old, "DBSIZE") == KEYS, 60)
+    trial.expect_end()
+
+
+def lose_writes(trial: Trial, redis: RedisDeployment) -> None:
+    """A client stays with the former master after a switchover."""
+    redis.ask_sentinel(redis.sentinels[0], "FAILOVER", NAME)
+    until("writes are lost", lambda: ask(redis.nodes[0], "INCR", "visits")
+          and trial.exporter.scrape().get("redis_sentinel_last_failover_lost_low_writes"), 30, pause=0.2)
+
+
+@TABLE.add
+def switchover_loses_writes(trial: Trial) -> None:
+    lose_writes(trial, with_sentinel(trial, ""))
+    trial.expect_page("RedisWritesLost", "writes were lost")
+    trial.expect_lasting("RedisWritesLost", 30)
+    trial.set_variable("SENTINEL_PERSISTENCE=none")
+    trial.expect_end()
+
+
+@TABLE.add
+def switchover_of_cache(trial: Trial) -> None:
+    lose_writes(trial, with_sentinel(trial, "none"))
+    trial.expect_quiet()
