@@ -87,6 +87,10 @@ class Properties(unittest.TestCase):
         alerts = [Alert("PostgresTimelineWentBack", "P1", True), Alert("Down", "P0", True, is_ending=True)]
         self.assertEqual(violations("any", Seen(alerts)), [])
 
+    def test_lost_writes_need_a_status_that_shows_them(self):
+        for name in ("PostgresDataLost", "RedisWritesLost"):
+            self.assertEqual(violations("any", Seen([Alert(name, "P1", True)])), [f"DISAGREES: good, but P1 {name}"])
+
     def test_a_restart_must_not_change_the_judgement(self):
         down = Status("down", "outage")
         self.assertEqual(violations("any", Seen([PENDING], status=down, restarted=down)), [])
