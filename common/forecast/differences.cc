@@ -154,7 +154,7 @@ void CheckDifferences(const ServerComparison& comparison, Checklist& list, After
                  "It is unknown whether " + comparison.successor + " can replace " + comparison.active + ": " +
                      DifferenceText(comparison, *worst) + ".",
                  "Make them equal, or list " + Joined(NamesWithEffect(comparison, DifferenceEffect::kUnknown)) +
-                     " under accept_differences.");
+                     " under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).");
   }
 }
 
@@ -162,7 +162,7 @@ void AddDifferencesTable(const std::vector<ServerComparison>& comparisons, Repor
   ReportTable table{"Differences from the active server",
                     {"Setting", "Active server", "Successor", "After a failover"},
                     {},
-                    "The key accept_differences accepts a difference."};
+                    "The key accept_differences (SENTINEL_ACCEPT_DIFFERENCES) accepts a difference."};
   std::size_t omitted = 0;
   for (const ServerComparison& comparison : comparisons) {
     const std::size_t shown = std::min(comparison.differences.size(), kShownDifferences);

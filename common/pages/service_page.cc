@@ -148,8 +148,9 @@ ReportCard NoProblemCard(const std::vector<Reporter>& reporters) {
               : exceptions ? "The services below would survive the next failure, with the exceptions listed."
                            : "The services below would survive the next failure.";
   if (reporters.size() == 1)
-    card.rows.emplace_back("Scope",
-                           "This page covers no other exporter. List the others under peers in the configuration.");
+    card.rows.emplace_back(
+        "Scope",
+        "This page covers no other exporter. List the others under peers in the configuration, or in PEER_URLS.");
   return card;
 }
 

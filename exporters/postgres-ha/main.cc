@@ -7,8 +7,8 @@ namespace {
 
 // What `docker run -e` gives.
 std::string FromVariables() {
-  return MapOf({MapOf("defaults", {Given("user", "PGUSER"), GivenSecret("password", "PGPASSWORD")}),
-                GivenKey("forget_after"), GivenObjectives(),
+  return WithAdvisedKeys({
+                MapOf("defaults", {Given("user", "PGUSER"), GivenSecret("password", "PGPASSWORD")}),
                 "clusters: [" + MapOf({Given("name", "PATRONI_SCOPE", "postgres"),
                                        GivenKey("accept_data_loss"), GivenKey("expected_members"), GivenKey("query_timeout"),
                                        GivenList("patroni", "PATRONI_URL", "http://"),
@@ -34,7 +34,7 @@ int main(int argc, char** argv) {
                              {"ETCD_URL", "the URLs of the etcd members, separated by commas; requires PATRONI_SCOPE"}},
                .from_variables = FromVariables,
                .replaces = PostgresExporter(),
-               .advised_keys = {"accept_data_loss", "expected_members", "forget_after", "objectives.lock_queue",
-                                "objectives.rto", "query_timeout"}},
+               .advised_keys = {"accept_data_loss", "accept_differences", "expected_members", "forget_after",
+                                "objectives.lock_queue", "objectives.rto", "query_timeout"}},
               argc, argv);
 }

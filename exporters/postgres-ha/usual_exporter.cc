@@ -253,8 +253,7 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
       warnings.push_back(given->variable + ": the usual port serves only the first server; scrape " + server.member() +
                          " through /discovery on the exporter's own port");
   }
-  return UsualConfiguration{MapOf({ListOf("clusters", clusters), GivenKey("forget_after"), GivenObjectives()}), targets,
-                            warnings};
+  return UsualConfiguration{WithAdvisedKeys({ListOf("clusters", clusters)}), targets, warnings};
 }
 
 // The texts live as long as the program.
@@ -273,8 +272,11 @@ std::vector<UsualSetting> CollectorSettings() {
 
 }  // namespace
 
-std::string GivenObjectives() {
-  return MapOf("objectives", {GivenKey("objectives.rto"), GivenKey("objectives.lock_queue")});
+std::string WithAdvisedKeys(std::vector<std::string> entries) {
+  entries.insert(entries.end(),
+                 {GivenKey("forget_after"), GivenList("accept_differences", "SENTINEL_ACCEPT_DIFFERENCES"),
+                  MapOf("objectives", {GivenKey("objectives.rto"), GivenKey("objectives.lock_queue")})});
+  return MapOf(entries);
 }
 
 UsualExporter PostgresExporter() {

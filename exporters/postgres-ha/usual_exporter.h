@@ -4,5 +4,5 @@
 // The settings of postgres_exporter, versions 0.8 to 0.20, and the configuration that they stand for.
 UsualExporter PostgresExporter();
 
-// The key `objectives` as its variables give it, in YAML.
-std::string GivenObjectives();
+// Returns a configuration with these top-level entries, and those that the variables of advised keys give.
+std::string WithAdvisedKeys(std::vector<std::string> entries);

@@ -58,7 +58,9 @@ TEST_F(Differences, AnUnlistedOneIsUnknownOnWhicheverServerItIs) {
   const Forecast forecast = ForecastWith({{"work_mem", "1MB"}, {"invented_tomorrow", "on"}});
   EXPECT_EQ(forecast.after, After::kUnknown);
   EXPECT_EQ(forecast.why, "It is unknown whether pg2 can replace pg1: work_mem is 4MB on pg1 and 1MB on pg2.");
-  EXPECT_EQ(forecast.remedy, "Make them equal, or list work_mem and invented_tomorrow under accept_differences.");
+  EXPECT_EQ(forecast.remedy,
+            "Make them equal, or list work_mem and invented_tomorrow under accept_differences "
+            "(SENTINEL_ACCEPT_DIFFERENCES).");
   const ServerProperties leader = {{"module search", "2"}};
   EXPECT_EQ(CompareServers({"a", leader}, {"b", {}}, kRules, std::nullopt).differences.at(0).successor_value, "(none)");
 }
