@@ -1366,7 +1366,7 @@ groups:
             and on (namespace, env, environment, team, master_name)
               label_replace(time() - redis:loss_timestamp_seconds < 420, "master_name", "$1", "scope", "(.+)")
           )
-        keep_firing_for: 30s
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1405,7 +1405,7 @@ groups:
               "master_name", "$1", "scope", "(.+)"
             )
           )
-        keep_firing_for: 30s
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1944,7 +1944,7 @@ groups:
                 or (redis:canary_lost_writes and present_over_time(redis:canary_lost_writes[89s]))
               )
             )
-        keep_firing_for: 30s
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1

@@ -602,7 +602,7 @@ RULES: list[Rule] = [
               )
             )"""),
     alert(
-        "RedisDatasetReset", P1, keep="30s",
+        "RedisDatasetReset", P1, keep="1m",
         when="data that must last is gone, and neither restored nor accepted",
         why="""
             The cause decides. The rest is for older exporters, which lack redis_sentinel_recent_lost_writes: their counter pages,
@@ -629,7 +629,7 @@ RULES: list[Rule] = [
             accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.""",
         dashboard=FAILOVER, of="master_name"),
     alert(
-        "RedisDataMayBeLost", P2, keep="30s",
+        "RedisDataMayBeLost", P2, keep="1m",
         why="It does not wait, because the next snapshot replaces the last copy.",
         expr=f'max by (master_name, node) ({_nodes_with(alert_name="RedisDataMayBeLost")})',
         summary="{{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache" + _observed("RedisDataMayBeLost"),
@@ -974,7 +974,7 @@ RULES: list[Rule] = [
               ),
               "scope", "$1", "master_name", "(.+)"))"""),
     alert(
-        "RedisWritesLost", P1, keep="30s", labels={"master_name": "{{ $labels.scope }}"},
+        "RedisWritesLost", P1, keep="1m", labels={"master_name": "{{ $labels.scope }}"},
         when="confirmed writes were lost within the last hour",
         why="The exporter knows whether the loss matters. While it is down, its last word has to outlast the event.",
         expr="""

@@ -181,8 +181,7 @@ const Cause kStaleEntry{"stale_entry",
                         kReplicaListWrong, FaultLevel::kDefect};
 constexpr char kCopyDataNow[] =
     "Copy its data directory now, before a snapshot or a rewrite replaces the old files. If the whole server is a "
-    "cache, "
-    "set persistence: none (SENTINEL_PERSISTENCE=none).";
+    "cache, set persistence: none (SENTINEL_PERSISTENCE=none).";
 const Cause kLostData{"lost_data", "it has lost data", kCopyDataNow, "RedisDatasetReset", FaultLevel::kDanger};
 const Cause kFlushed{"flushed", "a client has flushed its data", kCopyDataNow, "RedisDatasetReset",
                      FaultLevel::kDanger};

@@ -81,8 +81,8 @@ tests:
         exp_alerts:
           - exp_labels: {master_name: b, node: "n", severity: warning, priority: P2, component: redis, site: all}
             exp_annotations: {summary: "b/n: lost data that may have been a cache; 1 of 9 keys were left"}
-      - {eval_time: 135s, alertname: RedisDataMayBeLost}
-      - {eval_time: 135s, alertname: RedisDatasetReset}
+      - {eval_time: 150s, alertname: RedisDataMayBeLost}
+      - {eval_time: 150s, alertname: RedisDatasetReset}
       - {eval_time: 4m, alertname: RedisDatasetReset}
 
   - name: "RedisWritesLost: a is a cache, also while its exporter is down; the canary's loss of b lasts as long as the exporter says"
@@ -100,3 +100,17 @@ tests:
       - eval_time: 20m
         expr: 'count by (scope) (max_over_time(ALERTS{alertname="RedisWritesLost"}[20m]))'
         exp_samples: [{labels: '{scope="b"}', value: 1}]
+
+  - name: "RedisDatasetReset, RedisDataMayBeLost and RedisWritesLost: they outlast one failed scrape"
+    interval: 1m
+    input_series:
+      - {series: 'ha_cause_level_info{service="redis",scope="a",who="n",cause_alert="RedisDatasetReset"}', values: 1 1 stale 1}
+      - {series: 'ha_cause_level_info{service="redis",scope="b",who="n",cause_alert="RedisDataMayBeLost"}', values: 1 1 stale 1}
+      - {series: 'redis_sentinel_recent_lost_writes{master_name="c",kind="canary"}', values: 3 3 stale 3}
+    promql_expr_test:
+      - eval_time: 165s
+        expr: 'count by (alertname) (ALERTS{alertname=~"RedisDatasetReset|RedisDataMayBeLost|RedisWritesLost",alertstate="firing"})'
+        exp_samples:
+          - {labels: '{alertname="RedisDatasetReset"}', value: 1}
+          - {labels: '{alertname="RedisDataMayBeLost"}', value: 1}
+          - {labels: '{alertname="RedisWritesLost"}', value: 1}

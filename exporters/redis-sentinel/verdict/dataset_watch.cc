@@ -96,19 +96,25 @@ std::optional<Flush> FindFlush(const Dataset& before, const Info& info) {
   constexpr double kMaxCanaries = 2;
   // Without a flush, workers may have drained a queue.
   if (!WasCalled(before.flushes_total, info.flushes_total) || !info.databases) return {};
+  const bool flushed_all = WasCalled(before.full_flushes_total, info.full_flushes_total);
+  const bool may_be_recreated = flushed_all && before.run_id == info.run_id && before.keys <= kMaxQueueKeys;
   std::vector<Database> emptied, others;
   for (auto& database : before.databases) {
     const auto found = std::ranges::find(*info.databases, database.number, &Database::number);
-    const bool is_kept = found != info.databases->end() && found->keys > database.keys / 2;
+    const bool is_kept = !may_be_recreated && found != info.databases->end() && found->keys > database.keys / 2;
     (is_kept ? others : emptied).push_back(database);
   }
   const KeyCount lost = CountKeys(emptied), kept = CountKeys(others);
-  if (lost.all <= kept.all / 50) return {};
-  const bool took_all = WasCalled(before.full_flushes_total, info.full_flushes_total) || (kept.permanent == 0 && kept.all <= kMaxCanaries);
+  const bool took_all = flushed_all || (kept.permanent == 0 && kept.all <= kMaxCanaries);
   const bool took_store = lost.permanent > lost.all / 10 && lost.permanent >= kept.permanent / 2;
-  if (took_all || took_store) return Flush{.databases = MaskOf(emptied), .may_be_cache = false};
+  if (!took_store && lost.all <= kept.all / 10) return {};
+  // A queue beside a cache looks like a small cache beside sessions, but it is usually in the first database.
+  const bool took_few = lost.all <= kMaxQueueKeys && lost.all <= kept.all / 50;
+  if (took_few && emptied.front().number != 0) return {};
+  if (took_all || took_store) return Flush{.databases = MaskOf(emptied), .may_be_cache = took_few};
   const bool mostly_expired = lost.permanent <= lost.all / 2;
-  const bool real_data_remains = kept.all >= lost.all || (kept.all >= lost.all / 100 && kept.permanent >= lost.permanent);
+  const bool may_keep_data = kept.permanent > 0 || kept.all >= lost.all / 100;
+  const bool real_data_remains = kept.all >= lost.all || (may_keep_data && kept.permanent >= lost.permanent);
   if (mostly_expired && real_data_remains) return {};
   return Flush{.databases = MaskOf(emptied), .may_be_cache = true};
 }

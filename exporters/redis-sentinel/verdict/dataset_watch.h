@@ -14,6 +14,9 @@ using DatabaseMask = std::uint32_t;
 inline constexpr DatabaseMask kAllDatabases = UINT32_MAX;
 DatabaseMask MaskOf(const std::vector<Database>& databases);
 
+// A job queue has at most so many keys, however long it is. Clients recreate them at once, but not the jobs.
+inline constexpr int kMaxQueueKeys = 100;
+
 struct KeyCount {
   double all = 0;
   double permanent = 0;  // Those without an expiry.

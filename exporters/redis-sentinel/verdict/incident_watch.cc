@@ -130,7 +130,8 @@ void IncidentWatch::CompareWithServed(const NodeLook& look, long long missing_ke
   const Info& info = look.info.value();
   const std::vector<Database>& databases = info.databases.value();
   const auto record = [&](Removal removal, DatabaseMask mask = kAllDatabases, KeyCount had = {}) {
-    const KeyCount left = had.all > 0 ? CountKeys(databases, mask) : KeyCount();
+    KeyCount left = had.all > 0 ? CountKeys(databases, mask) : KeyCount();
+    if (removal == Removal::kFlush && left.all > had.all / 2) left = {};  // Clients have recreated these keys.
     RecordLoss({.removal = removal,
                 .node = look.node,
                 .noticed = now.unix_seconds,

@@ -9,8 +9,6 @@
 namespace {
 
 constexpr std::size_t kMaxOpenLosses = 8;  // The state file must stay small even with 200 masters.
-// Clients recreate the few keys of a queue at once, but not its jobs. A scrape must see the loss all the same.
-constexpr double kShortestLossSeconds = 60;
 constexpr double kSameIncidentSeconds = 60;
 
 bool IsSameIncident(double one, double other) { return std::abs(one - other) < kSameIncidentSeconds; }
@@ -19,12 +17,15 @@ double LostKeys(const DataLoss& loss) { return loss.had.all - loss.left.all; }
 
 bool IsEvent(const DataLoss& loss) { return LostKeys(loss) <= 0 || loss.removal == Removal::kOlderData; }
 
+// A scrape must see the loss of a queue, whose keys return at once. Any other must end soon after its repair.
+double ShortestSeconds(const DataLoss& loss) { return LostKeys(loss) <= kMaxQueueKeys ? 60 : 20; }
+
 // A cache that fills again does not replace the keys without an expiry.
 bool IsRepaired(const DataLoss& loss, const std::vector<Database>& databases) {
   const KeyCount keys = CountKeys(databases, loss.databases);
   const double lost_permanent = loss.had.permanent - loss.left.permanent;
-  const bool has_permanent =
-      lost_permanent < LostKeys(loss) / 100 || IsBack(keys.permanent - loss.left.permanent, lost_permanent);
+  const bool were_few = lost_permanent <= kMaxQueueKeys && lost_permanent < LostKeys(loss) / 100;
+  const bool has_permanent = were_few || IsBack(keys.permanent - loss.left.permanent, lost_permanent);
   return LostKeys(loss) > 0 && IsBack(keys.all - loss.left.all, LostKeys(loss)) && has_permanent;
 }
 
@@ -59,7 +60,7 @@ bool OpenLosses::DropRepaired(const std::vector<Database>& databases, double now
   const bool has_evicted_keys = repaired->removal == Removal::kMassEviction;
   std::erase_if(losses_, [&](const DataLoss& loss) {
     if (loss.removal == Removal::kEviction) return has_evicted_keys;
-    return is_repaired(loss) && std::abs(now - loss.noticed) >= kShortestLossSeconds;
+    return is_repaired(loss) && std::abs(now - loss.noticed) >= ShortestSeconds(loss);
   });
   ExplainCanary(now);
   ++revision_;

@@ -110,13 +110,39 @@ TEST(Durability, OtherKeysRepairNoLoss) {
   }
 }
 
+TEST(Durability, ALargeCacheThatFillsAgainDoesNotRepairTheStoreBesideIt) {
+  SingleServer server("aof");
+  const Database store{0, 500, 0}, cache{1, 90'000, 90'000};
+  server.info.databases = {store, cache};
+  server.Run(5);
+  server.RestartEmpty();
+  server.Run(5);
+  server.info.databases = {cache};
+  server.Run(100);
+  EXPECT_EQ(server.Faults(), kPage);
+  server.info.databases = {store, cache};
+  server.Run(1);
+  EXPECT_EQ(server.Faults(), "");
+}
+
 TEST(Durability, AQueueWhoseKeysReturnAtOnceIsReportedForAMinute) {
+  SingleServer server("aof");
+  server.info.databases = {{0, 3, 0}};
+  server.Run(5);
+  server.info.flushes_total = server.info.full_flushes_total = 1;
+  server.Run(55);
+  EXPECT_EQ(server.Faults(), kFlushPage);
+  server.Run(10);
+  EXPECT_EQ(server.Faults(), "");
+}
+
+TEST(Durability, AQuickRestoreEndsTheLoss) {
   SingleServer server("aof");
   server.Run(5);
   server.RestartEmpty();
   server.Run(1);
   server.info.databases = {{0, 2000, 0}};
-  server.Run(55);
+  server.Run(15);
   EXPECT_EQ(server.Faults(), kPage);
   server.Run(10);
   EXPECT_EQ(server.Faults(), "");
@@ -254,8 +280,15 @@ TEST(Durability, OnlyTheFlushOfACacheBesideTheRealDataIsQuiet) {
       {"sessions beside the canary", {{0, 1, 1}, {1, 2000, 2000}}, {{0, 1, 1}}, kFlushPage},
       {"sessions, and a counter that returns", {{0, 1, 0}, {1, 2000, 2000}}, {{0, 1, 0}}, kFlushPage, true},
       {"a queue in the database of the cache", {{0, 2000, 1997}, {1, 50, 50}}, {{1, 50, 50}}, kFlushTicket},
-      {"a queue beside a larger store", {{0, 2000, 0}, {1, 50, 0}}, {{0, 2000, 0}}, kFlushTicket},
-      {"sessions or a cache beside a few keys", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, kFlushTicket},
+      {"a store beside a large cache", {{0, 90'000, 90'000}, {1, 500, 0}}, {{0, 90'000, 90'000}}, kFlushPage},
+      {"a few lists beside a cache", {{0, 5, 0}, {1, 2000, 2000}}, {{1, 2000, 2000}}, kFlushTicket},
+      {"a store beside a larger one", {{0, 2000, 0}, {1, 500, 0}}, {{0, 2000, 0}}, kFlushTicket},
+      {"sessions beside a few locks", {{0, 5, 5}, {1, 2000, 2000}}, {{0, 5, 5}}, kFlushTicket},
+      {"a cache beside a few lists", {{0, 5, 0}, {1, 2000, 1997}}, {{0, 4, 0}}, ""},
+      {"a large cache beside a store", {{0, 500, 0}, {1, 90'000, 90'000}}, {{0, 500, 0}}, ""},
+      {"a cache without expiry", {{0, 5000, 0}, {1, 500, 0}}, {{0, 5000, 0}}, ""},
+      {"a small cache without expiry beside sessions", {{1, 5000, 5000}, {2, 20, 0}}, {{1, 5000, 5000}}, ""},
+      {"a store that is already restored", {{0, 2000, 0}}, {{0, 2000, 0}}, "", true},
       {"a cache beside a queue", {{0, 50, 0}, {1, 2000, 1997}}, {{0, 40, 0}}, ""},
       {"a small cache without expiry", {{0, 5000, 0}, {1, 20, 0}}, {{0, 5000, 0}}, ""},
       {"a cache beside sessions", {{0, 50, 50}, {1, 2000, 2000}}, {{0, 50, 50}}, ""},
