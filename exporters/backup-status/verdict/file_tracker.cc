@@ -10,6 +10,8 @@ constexpr Duration kRetryUnreadable = 10min;
 constexpr int kMaxDoublings = 7;  // Each wasted download doubles that wait, up to 21 hours.
 constexpr Duration kRetryUnfinished = 30s;
 constexpr double kPreviewAfterSeconds = 10;
+// A compressor may write in bursts for hours. The pause after a preview is so many times as long as that took.
+constexpr int kPreviewPauseFactor = 9;
 constexpr double kMaxClockSkewSeconds = 300;
 
 // A file without an end may still get one, because a pipe continues after its first command has exited. A compressed
@@ -34,7 +36,8 @@ void FileTracker::Configure(const FilesOptions& options) {
 bool FileTracker::Observe(const BackupFile& file, const Finding& finding, const Now& now) {
   const auto preview = previews_.find(file.name);
   if (preview != previews_.end() && preview->second.finding.state == FileState::kUnchecked) {
-    preview->second = {file.version, finding, now.at};
+    const Instant end_of_pause = now.at + kPreviewPauseFactor * (now.at - preview->second.at);
+    preview->second = {file.version, finding, end_of_pause};
     return false;
   }
   previews_.erase(file.name);
@@ -96,7 +99,7 @@ bool FileTracker::MayPreview(const BackupFile& file, const RunReport* run, const
   if (!is_quiet || IsSettled(file, now) || settle_ > kDefaultSettle || file.data) return false;
   if (known_.Find(file) != nullptr || FailedAttempt(file) != nullptr) return false;
   const auto preview = previews_.find(file.name);
-  return preview == previews_.end() || preview->second.version != file.version;
+  return preview == previews_.end() || (preview->second.version != file.version && now.at >= preview->second.at);
 }
 
 // The version is set with the result, so a read that a reload has cancelled is repeated.

@@ -45,5 +45,5 @@ class FileTracker {
   Duration settle_{};
   KnownFiles known_;
   std::map<std::string, Attempt> attempts_;  // By file name.
-  std::map<std::string, Attempt> previews_;  // The same. Their state is kUnchecked during the read.
+  std::map<std::string, Attempt> previews_;  // The same. kUnchecked during the read; then `at` ends the pause.
 };

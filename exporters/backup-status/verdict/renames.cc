@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <list>
 #include <map>
+#include <span>
 #include <unordered_map>
 
 #include "common/text/strings.h"
@@ -167,6 +168,16 @@ std::vector<const LatestName*> PredecessorsOf(const LatestName& next, const std:
   return best;
 }
 
+// If all names change, a new database looks like the successor of one that comes later in the run.
+bool HasBetterSuccessor(const LatestName& name, const LatestName& next, std::span<const Lifetime> later) {
+  if (name.stem == next.stem || name.Predicts(next)) return false;
+  for (const Lifetime& other : later) {
+    if (other.first().file->start > name.due() + name.interval / 2) break;
+    if (WithoutNumbers(SplitWords(other.last().database, "_")) == name.stem) return true;
+  }
+  return false;
+}
+
 // Returns whether `next` has replaced `name`. Until that is overdue, the run may merely have begun with a new database.
 bool Succeed(const LatestName& name, LatestName& next, bool is_only_match, const Schedule& schedule, double now) {
   const Item& last = name.lifetime->last();
@@ -180,7 +191,8 @@ bool Succeed(const LatestName& name, LatestName& next, bool is_only_match, const
     return true;
   }
   const bool is_on_schedule = first.file->start > name.due() - name.interval / 10;
-  const bool is_late = now > first.file->modified + kRunTimeMargin * (run.end - TimeOf(schedule, run.start));
+  const bool is_late =
+      now > std::max(first.file->modified, name.due()) + kRunTimeMargin * (run.end - TimeOf(schedule, run.start));
   if (!is_only_match || !is_comparable || !is_on_schedule || !is_late) return false;
   for (Item* item : next.lifetime->items) {
     item->size_group = last.size_group;
@@ -209,7 +221,9 @@ void FollowSuccessions(const std::vector<Lifetime>& lifetimes, const Schedule& s
                     .interval = IntervalAfter(schedule, last.file->start),
                     .single_uses = lifetime.items.size() == 1};
     const auto matches = PredecessorsOf(next, names, has_all_new_names);
-    const bool has_succeeded = !matches.empty() && Succeed(*matches[0], next, matches.size() == 1, schedule, now);
+    const std::span later(&lifetime + 1, &lifetimes.back() + 1);
+    const bool has_succeeded = !matches.empty() && !HasBetterSuccessor(*matches[0], next, later) &&
+                               Succeed(*matches[0], next, matches.size() == 1, schedule, now);
     names.remove_if([&](const LatestName& name) {
       const bool is_past = name.due() + name.interval < lifetime.first().file->start && !name.ChangesWithEachRun();
       return is_past || (has_succeeded && &name == matches[0]);

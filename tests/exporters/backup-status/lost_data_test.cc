@@ -141,6 +141,26 @@ TEST(LostData, AFurtherSmallFileIsNoLoss) {
     }
 }
 
+TEST(LostData, ANewDatabaseWithAnEarlierJobIsNoLoss) {
+  Job job;
+  job.Nights(4, {{"shop_@.sql"}});
+  job.hour += 23;
+  job.Write({{"wiki_@.sql", 0}});
+  EXPECT_EQ(job.After(0.5), "");
+  EXPECT_EQ(job.Nights(1, {{"shop_@.sql"}}), "");
+}
+
+TEST(LostData, ANewDatabaseDoesNotTakeOverAChangingName) {
+  const Written blog{"blog_@-#.sql", kFull / 50}, shop{"shop_@-#.sql"};
+  for (const int nights : {2, 5}) {
+    Job job;
+    job.Nights(nights, {shop});
+    EXPECT_EQ(job.Nights(1, {blog, shop}), "");
+    EXPECT_EQ(job.Nights(3, {blog, shop}, 3), "");
+    EXPECT_EQ(job.Nights(1, {blog, {shop.name, 0}}), kPage);
+  }
+}
+
 TEST(LostData, IsNotHiddenByALargeSchema) {
   Job job;
   job.Nights(4, {{"shop_@.dump", kFull, 5 * kFull}});
@@ -220,6 +240,23 @@ TEST(LostData, AFileThatContinuesAfterAPreviewLeavesNoFault) {
   job.files.back().version = "longer";
   job.files.back().modified += 15;
   EXPECT_EQ(job.After(kSecond), "");
+}
+
+TEST(LostData, ADumpThatGrowsInBurstsIsNotReadAfterEach) {
+  Job job;
+  job.Nights(3, {{"shop_@.sql.xz"}});
+  job.Write({{"shop_@.sql.xz", kFull / 2}});
+  int reads = 0;
+  for (int burst = 0; burst < 60; ++burst) {
+    const double hour = job.hour + burst * 60 * kSecond;
+    job.files.back().modified = HourNow(hour).unix_seconds;
+    job.files.back().version = std::to_string(burst);
+    job.w.List(hour, "disk", job.files);
+    const auto file = job.w.backup.NextToRead(HourNow(hour + 15 * kSecond));
+    if (file) job.w.Read(hour + 55 * kSecond, *file, FileState::kTruncated);
+    reads += file.has_value();
+  }
+  EXPECT_THAT(reads, testing::AllOf(testing::Gt(1), testing::Le(10)));
 }
 
 TEST(LostData, AFileOfTheUsualSizeIsReadOnlyOnce) {
