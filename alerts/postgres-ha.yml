@@ -473,28 +473,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # What a standby lacked when the leader stopped. The exported value keeps growing although the leader no longer writes.
-      - record: postgres:loss_if_promoted_seconds
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, member) (
-            clamp_min(
-              postgres_ha_prospective_loss_seconds
-              - on (namespace, env, environment, team, job, instance, pg_cluster) group_left ()
-                max by (namespace, env, environment, team, job, instance, pg_cluster) (
-                  label_replace(
-                    ha_open_outage_seconds{service="postgres",exported_service=""},
-                    "pg_cluster", "$1", "scope", "(.+)"
-                  )
-                ),
-              0
-            )
-            or last_over_time(postgres_ha_prospective_loss_seconds[10m])
-          )
-
-      # There is no automatic failover to wait for. The summary names the member to promote and the writes that this loses.
-      # This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late. A clean shutdown is
-      # no reason to wait if the whole active site is lost, because DNS then moves the users. The service is down if no
-      # exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
+      # There is no automatic failover to wait for. The summary gives no figure for the loss, because the link may have
+      # failed before the leader. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive
+      # late. A clean shutdown is no reason to wait if the whole active site is lost, because DNS then moves the users. The
+      # service is down if no exporter sees it up. The value is the shortest outage that one of them reports. Thresholds:
       # postgres:promotion_margin_seconds = 15.
       - alert: PostgresPromoteByHand
         expr: >-
@@ -554,10 +536,7 @@ groups:
             }}{{ else }}writes fail and there is no automatic failover{{ range printf "group by (who)
             (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
-            }} once the old leader is off{{ range printf
-            "postgres:loss_if_promoted_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q}"
-            $labels.scope .Labels.who $labels.namespace $labels.env $labels.environment $labels.team | query }}, which loses
-            about {{ .Value | humanizeDuration }} of writes{{ end }}{{ end }}{{ end }}
+            }} once the old leader is off, which loses all writes that have not reached it{{ end }}{{ end }}
           description: >-
             Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
             console or its provider that it is off and stays off. Then promote the other site as the runbook describes.
@@ -948,6 +927,10 @@ groups:
           max by (namespace, env, environment, team, service, scope) (
             ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
           )
+
+      # The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.
+      - record: postgres:loss_if_promoted_seconds
+        expr: max by (namespace, env, environment, team, pg_cluster, member) (postgres_ha_prospective_loss_seconds)
 
       # The counter also shows a split brain that ended between two scrapes. The rule subtracts instead of using increase(),
       # which extrapolates 7 s to 9 s at one scrape a minute. The counters of an exporter that has just started began at 0,
@@ -1624,6 +1607,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       - alert: PostgresSessionsRefused
         expr: >-
           (
@@ -1662,9 +1648,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       - alert: PostgresHungPostmaster
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site, member) (

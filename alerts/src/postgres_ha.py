@@ -183,26 +183,16 @@ RULES: list[Rule] = [
 
     record(
         "postgres:loss_if_promoted_seconds",
-        why="""
-            What a standby lacked when the leader stopped. The exported value keeps growing although the leader no
-            longer writes.""",
-        expr="""
-            max by (pg_cluster, member) (
-              clamp_min(
-                postgres_ha_prospective_loss_seconds
-                - on (job, instance, pg_cluster) group_left ()
-                label_replace(ha_open_outage_seconds{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"),
-                0)
-              or last_over_time(postgres_ha_prospective_loss_seconds[10m])
-            )"""),
+        why="The age of the oldest write that a standby lacks. A leader that is out of reach may have written ever since.",
+        expr="max by (pg_cluster, member) (postgres_ha_prospective_loss_seconds)"),
     alert(
         "PostgresPromoteByHand", P0, keep="150s", labels={"pg_cluster": "{{ $labels.scope }}"},
         when="""
             writes have failed for 15 s, or for the RTO after a clean shutdown on a site that still responds, and only a
             manual failover can help""",
         why="""
-            There is no automatic failover to wait for. The summary names the member to promote and the writes that this
-            loses. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late.
+            There is no automatic failover to wait for. The summary gives no figure for the loss, because the link may have
+            failed before the leader. This alert inhibits PostgresNoLeader and must outlast it, also where recorded series arrive late.
             A clean shutdown is no reason to wait if the whole active site is lost, because DNS then moves the users.""",
         expr="""
             postgres:open_outage_seconds:fresh{service="postgres"} > scalar(postgres:promotion_margin_seconds)
@@ -219,9 +209,8 @@ RULES: list[Rule] = [
             label_replace(ha_service_up{service='site'} == 0, 'who', '$1', 'scope', '(.+)')" $labels.scope | query }}site {{ first .
             | label "who" }} or the link to it is down; check by another path that its leader is off before you promote{{ range """
         + SUCCESSORS + """ }} {{ .Labels.who }}{{ end }}{{ else }}writes fail and there is no automatic failover{{ range """
-        + SUCCESSORS + """ }}; promote {{ .Labels.who }} once the old leader is off{{ range printf
-            "postgres:loss_if_promoted_seconds{pg_cluster=%q,member=%q}" $labels.scope .Labels.who | query }}, which loses about {{
-            .Value | humanizeDuration }} of writes{{ end }}{{ end }}{{ end }}""",
+        + SUCCESSORS + """ }}; promote {{ .Labels.who }} once the old leader is off, which loses all writes
+            that have not reached it{{ end }}{{ end }}""",
         description="""
             Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its console
             or its provider that it is off and stays off. Then promote the other site as the runbook describes.""",

@@ -223,7 +223,7 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="PostgresSplitBrain",alertstate="firing"})'
         exp_samples: [{labels: '{scope="b"}', value: 1}, {labels: '{scope="c"}', value: 1}, {labels: '{scope="d"}', value: 1}]
 
-  - name: "PostgresPromoteByHand: a at once, with what it loses; b somebody takes over, as another observer knows; c it
+  - name: "PostgresPromoteByHand: a at once, without a figure for its loss; b somebody takes over, as another observer knows; c it
       works; d the cause is missing"
     interval: 15s
     input_series:
@@ -247,7 +247,7 @@ tests:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, site: all, severity: critical,
                          priority: P0, component: postgres}
             exp_annotations:
-              summary: "a: writes fail and there is no automatic failover; promote pgc1 once the old leader is off, which loses about 2s of writes"
+              summary: "a: writes fail and there is no automatic failover; promote pgc1 once the old leader is off, which loses all writes that have not reached it"
       - {eval_time: 10m, alertname: PostgresPromoteByHand}
 
   - name: "PostgresWriteRouteDown: a fires after 30 s; b no leader, c two observers, d missing route,

@@ -30,7 +30,6 @@
    new: "group_left () (0 * postgres:promotion_patience_seconds + 50)"}
 - {rule: PostgresNoLeader, name: the cause of another data set, old: "scope=%q}", new: "scope!=%q}"}
 - {rule: PostgresNoLeader, name: of every service, old: '{service="postgres"}', new: '{service=~"postgres_rw"}'}
-- {rule: "postgres:loss_if_promoted_seconds", alert: PostgresPromoteByHand, name: grows while nobody writes, old: '"scope", "(.+)"),', new: '"scope", "(.+)") * 0,'}
 - {rule: PostgresPromoteByHand, name: also where somebody takes over, old: "about_to_take_over|", new: ""}
 - {rule: PostgresPromoteByHand, name: at once, old: "> scalar(postgres:promotion_margin_seconds)", new: "> 0"}
 - {rule: "postgres:split_brain_seconds:recent", alert: PostgresSplitBrain, name: the gauge alone,

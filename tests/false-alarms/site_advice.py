@@ -42,10 +42,9 @@ def watch(scene: Scene, has_site_probe: bool = True, has_own_checks: bool = True
     if beside:
         until("Prometheus knows that both sites are up", lambda: scene.prometheus.query('sum(ha_service_up{service="site"}) == 3'))
 
-    def promote(found: re.Match[str]) -> float:
+    def promote(_: re.Match[str]) -> float:
         run(sites.cloud, commands_of_step(3)[0])
-        stated = re.search(r"loses about ([\d.]+)(m?)s", found.string)
-        return (float(stated[1]) / (1000 if stated[2] else 1) if stated else 0) + INTERVAL_SECONDS  # "About" covers one write.
+        return INTERVAL_SECONDS  # The link worked until the site failed, so at most one write was under way.
 
     def is_safe(found: re.Match[str]) -> bool:
         """The operator looks at the old leader's console only if the text asks for that."""

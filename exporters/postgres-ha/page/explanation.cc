@@ -23,7 +23,7 @@ std::string QueueText(const LockQueue& queue) {
 // The exporter knows only what the leader wrote while it responded.
 std::string LossOfManualPromotion(const ExpectedLoss& loss, const Now& now) {
   if (loss.at_most_seconds) return InWords(loss, now) + ", but only if the leader has stopped";
-  return InWords(loss, now) + (loss.complete_until ? "; later writes would be lost if the leader has not stopped" : "");
+  return InWords(loss, now) + (loss.complete_until ? "; any later writes may be lost" : "");
 }
 
 std::string SizesText(double bytes, double earlier_bytes) {

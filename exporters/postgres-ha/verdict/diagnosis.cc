@@ -1,6 +1,7 @@
 #include "exporters/postgres-ha/verdict/diagnosis.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "absl/strings/match.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
@@ -317,12 +318,8 @@ std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
 }
 
 ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot& member) {
-  if (const auto seconds = member.lag.loss_seconds) {
-    if (*seconds == 0) return {.at_most_seconds = 0};
-    // Nothing is written during an outage, so that part of the lag holds no writes.
-    const double outage = cluster.state.up == false ? cluster.now.unix_seconds - cluster.state.down_unix_seconds : 0;
-    return {.at_most_seconds = std::max(1.0, *seconds - outage)};
-  }
+  // A leader that is out of reach may go on writing, so the time of an outage counts, too.
+  if (const auto seconds = member.lag.loss_seconds) return {.at_most_seconds = std::ceil(*seconds)};
   const MemberSnapshot* leader = cluster.leader();
   if (leader == nullptr || !leader->writes.last_writable || !member.lag.received_all_seen) return {};
   return {.complete_until = leader->writes.last_writable->end};

@@ -206,11 +206,11 @@ TEST(PostgresReport, NamesTheMemberForManualFailover) {
   EXPECT_THAT(lost.events[0].text, HasSubstr("either the site or the link to it is down"));
 }
 
-// The loss is what the standby lacked when the leader failed, however long ago that was.
-TEST(PostgresReport, ExpectedLossDoesNotGrowDuringAnOutage) {
+// The link may have failed long before the leader did.
+TEST(PostgresReport, ExpectedLossIncludesTheTimeInWhichTheLeaderWasOutOfReach) {
   EXPECT_THAT(LostSite(500, 300).now.rows,
               testing::Contains(testing::Pair(
-                  "Why", HasSubstr("(up to 1 s of writes would be lost, but only if the leader has stopped)"))));
+                  "Why", HasSubstr("(up to 4 min 51 s of writes would be lost, but only if the leader has stopped)"))));
 }
 
 // The status page, the log and the metrics use the same causes and the same wording.
