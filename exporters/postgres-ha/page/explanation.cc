@@ -1,6 +1,7 @@
 // Puts a diagnosis into words.
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
 #include "common/text/strings.h"
 #include "common/verdict/words.h"
 #include "exporters/postgres-ha/page/page.h"
@@ -39,9 +40,12 @@ std::string MissingDataText(const MissingData& missing, const Now& now) {
 }
 
 std::string LostDatabaseText(const LostDatabase& lost, const Now& now) {
-  return "since " + ClockText(lost.since_unix_seconds, now) +
-         SizesText(lost.present ? lost.present->bytes.value_or(0) : 0, lost.earlier.bytes.value_or(0)) + "; " +
-         AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds);
+  const DatabaseSize left = lost.present.value_or(DatabaseSize());
+  std::string text = "since " + ClockText(lost.since_unix_seconds, now) +
+                     SizesText(left.bytes.value_or(0), lost.earlier.bytes.value_or(0));
+  if (left.rows && lost.earlier.rows > 0)
+    text += absl::StrFormat("; it has about %.0f of %.0f rows", *left.rows, *lost.earlier.rows);
+  return text + "; " + AcceptanceAdvice("accept_data_loss", lost.since_unix_seconds);
 }
 
 std::string DetailText(const Diagnosis& found, const Now& now) {

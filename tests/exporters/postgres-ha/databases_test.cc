@@ -44,7 +44,8 @@ TEST_F(Databases, NamedOnePagesFromTheFirstSurveyUntilHalfIsBack) {
   Run(1);
   Shop(3e6, 0, 0);
   EXPECT_THAT(After(1), ElementsAre(kPage));
-  EXPECT_THAT(RowOf(Page().now, "Why"), HasSubstr("it has 3.0 MB of data, and had 20.0 MB"));
+  EXPECT_THAT(RowOf(Page().now, "Why"),
+              HasSubstr("it has 3.0 MB of data, and had 20.0 MB; it has about 0 of 20000 rows"));
   at += 30 * 86400;
   Shop(11e6, 4000);
   EXPECT_THAT(After(5), ElementsAre(kPage));
