@@ -2702,7 +2702,7 @@ groups:
             )
             unless on (namespace, env, environment, team, pg_cluster, kind) label_replace(
               label_replace(
-                last_over_time(ha_downtime_ratio{service="postgres",exported_service=""}[1h])
+                last_over_time(ha_downtime_ratio{service="postgres",exported_service=""}[65m])
                 unless on (namespace, env, environment, team, scope)
                   ha_cause_level_info{cause="older_data",exported_service=""},
                 "pg_cluster", "$1", "scope", "(.+)"

@@ -1247,7 +1247,7 @@ RULES: list[Rule] = [
         expr="""
             postgres:lost_bytes:max1h{kind!="timeline_regression"} > 0
             unless on (pg_cluster, kind) label_replace(label_replace(
-              last_over_time(ha_downtime_ratio{service="postgres"}[1h]) unless on (scope) ha_cause_level_info{cause="older_data"},
+              last_over_time(ha_downtime_ratio{service="postgres"}[65m]) unless on (scope) ha_cause_level_info{cause="older_data"},
               "pg_cluster", "$1", "scope", "(.+)"), "kind", "older_data", "", "")
             or postgres:missing_data""",
         summary="""
