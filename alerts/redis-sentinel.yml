@@ -165,78 +165,7 @@ groups:
                       ) <= 180
                     )
                     and on (namespace, env, environment, team, target_site) (
-                      (
-                        (
-                          (
-                            group by (namespace, env, environment, team, target_site) (
-                              site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
-                              or (
-                                site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
-                                and on (namespace, env, environment, team, target_site)
-                                  last_over_time(site_observer_info[1d])
-                              )
-                            )
-                            and on (namespace, env, environment, team, target_site) (
-                              postgres_ha_member_up or redis_sentinel_node_site_info
-                            )
-                            unless on (namespace, env, environment, team, target_site) (
-                              (
-                                site_check_failure_info{check!="public",check!="provider",reason!~"connect_.*|unreachable"}
-                                and present_over_time(site_check_failure_info[89s])
-                              )
-                              or (
-                                max by (namespace, env, environment, team, job, instance, target_site) (
-                                  site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                                  and present_over_time(site_check_last_success_timestamp_seconds[89s])
-                                )
-                                unless (
-                                  max by (namespace, env, environment, team, job, instance, target_site) (
-                                    site_check_last_success_timestamp_seconds{check!="public",check!="provider"} - 15
-                                  )
-                                  <= max by (namespace, env, environment, team, job, instance, target_site) (
-                                    site_check_last_success_timestamp_seconds{check!="public",check!="provider"}
-                                    and on (namespace, env, environment, team, job, instance, target_site, check)
-                                      site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
-                                  )
-                                )
-                              )
-                            )
-                          )
-                          or (
-                            group by (namespace, env, environment, team, target_site) (
-                              postgres_ha_member_state{state=~"timeout|unreachable"} == 1
-                            )
-                            and on (namespace, env, environment, team, target_site)
-                              group by (namespace, env, environment, team, scope, target_site) (
-                                label_join(
-                                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                                  and present_over_time(ha_cause_info[89s]),
-                                  "target_site", "", "who"
-                                )
-                              )
-                            unless on (namespace, env, environment, team, target_site)
-                              site_check_up{check!="public",check!="provider"}
-                          )
-                        )
-                        unless on (namespace, env, environment, team, target_site) (
-                          group by (namespace, env, environment, team, target_site) (
-                            (
-                              (
-                                postgres_ha_member_state{state=~"primary|read_only|standby"}
-                                and present_over_time(postgres_ha_member_state[89s])
-                              ) == 1
-                            )
-                            or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                            or (
-                              redis_sentinel_node_site_info
-                              and on (namespace, env, environment, team, master_name, node) (
-                                (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                              )
-                            )
-                          )
-                          or (site_observer_info and present_over_time(site_observer_info[89s]))
-                        )
-                      )
+                      (redis:unreached_sites and present_over_time(redis:unreached_sites[89s]))
                       or (
                         (
                           (

@@ -92,7 +92,7 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                 time() * group by (scope) (
                   {silent} and on (target_site) {LINK_DOWN} unless on (target_site) {service}:site_up:fresh == 0
                   or (
-                    {at_most("link_alert_seconds")} and on (target_site) ({UNREACHED} or {link_has_just_returned})
+                    {at_most("link_alert_seconds")} and on (target_site) ({service}:unreached_sites or {link_has_just_returned})
                     or {at_most("link_check_seconds")} and on (target_site) ({_LEADER_TIMES_OUT} or {no_check_has_passed_since})
                   )
                   and on (target_site) {service}:site_up:fresh == 1
