@@ -23,6 +23,7 @@ struct PeerReports {
   std::vector<Unmatched> unmatched = {};
   std::vector<Forecast> peer_forecasts = {};   // The machines and sites of services that its peers monitor.
   std::vector<std::string> silent_peers = {};  // The URLs of those that have never responded to it.
+  std::vector<std::string> peers = {};         // The URLs of all its peers.
 };
 // Parses untrusted bytes. Returns DataLoss if they are no report, or one with too many entries. It removes control
 // characters, which a terminal would obey, and reads an unknown grade or impact as kUnknown.

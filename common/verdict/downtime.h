@@ -11,8 +11,8 @@
 #include "common/verdict/cause.h"
 #include "common/verdict/outage.h"
 
-// What is often down is down. This is the one rule for failures that come and go, for every service, route and check.
-// It needs no diagnosis. alerts/METHOD.md gives the reasons for its numbers.
+// What is often down is down. This rule judges failures that come and go over many minutes, for every service, route
+// and check. FailureWindow and the rule on a flapping write port cover shorter spans. alerts/METHOD.md has the reasons.
 
 enum class Frequency {
   kRare,     // It includes one long outage, a rolling restart, and a few switchovers.

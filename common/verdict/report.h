@@ -21,12 +21,26 @@ struct Story {
 enum class Grade { kGood, kWarn, kDown, kUnknown };
 std::string_view GradeName(Grade grade);  // good, warn, down, unknown
 
+// The heading of each row with advice begins with this. /report marks such rows for other programs.
+inline constexpr char kAdviceHeading[] = "Do now";
+
+// A row that reports the fault of one server or check. Programs read `subject`, and never parse the text.
+struct CardFault {
+  std::string subject, text;
+};
+
 // A conclusion followed by its reasons. Each row is a heading and a text: {"Do now", "Call the site."}.
 struct ReportCard {
   Grade grade = Grade::kUnknown;
   std::string title, lead;
   std::vector<std::pair<std::string, std::string>> rows;
   std::string runbook;  // The name of an alert, or empty.
+  std::vector<CardFault> faults = {};
+
+  void AddFault(std::string heading, const CardFault& fault) {
+    rows.emplace_back(std::move(heading), fault.text);
+    faults.push_back(fault);
+  }
 };
 
 // Whether a service would survive the next failure. kNotJudged is for a report without that card, for example because

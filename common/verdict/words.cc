@@ -40,6 +40,11 @@ std::string RoundedInWords(double seconds) {
   return seconds < 2 * kMinute ? Two(seconds, kMinute, "min", 1, "s") : InWords(seconds);
 }
 
+std::string RoundedUpInWords(double seconds) {
+  const double unit_seconds = seconds > kDay ? kHour : seconds > 10 * kMinute ? kMinute : 1;
+  return RoundedInWords(std::ceil(seconds / unit_seconds) * unit_seconds);
+}
+
 std::string InWords(double low_seconds, std::optional<double> mid_seconds,
                     std::optional<double> high_seconds) {
   if (!mid_seconds || !high_seconds) return "at least " + InWords(low_seconds);
