@@ -83,6 +83,33 @@ groups:
             )
           )
 
+      # The sites that do not respond and may have the leader. An exporter that has seen no leader since its start, on a site
+      # that is down, cannot know whether the other site has been promoted. SiteDown and SiteLinkDown report what it sees.
+      # Thresholds: postgres:exporter_start_seconds = 5.
+      - record: postgres:silent_leaders
+        expr: >-
+          group by (namespace, env, environment, team, scope, target_site) (
+            label_join(
+              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+              and present_over_time(ha_cause_info[89s]),
+              "target_site", "", "who"
+            )
+          )
+          or group by (namespace, env, environment, team, scope, target_site) (
+            label_join(postgres_ha_member_state{state=~"timeout|unreachable"} == 1, "scope", "", "pg_cluster")
+            and on (namespace, env, environment, team, job, instance, scope) (
+              ha_open_outage_seconds{service="postgres",exported_service=""} + 5
+              >= on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
+                )
+            )
+            and on (namespace, env, environment, team) (
+              label_join(site_observer_info, "scope", "", "target_site")
+              and on (namespace, env, environment, team, job, instance, scope) ha_service_up{exported_service=""} == 0
+            )
+          )
+
       - record: postgres:site_up:fresh
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -181,13 +208,7 @@ groups:
             time()
             * group by (namespace, env, environment, team, scope) (
               (
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_join(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and present_over_time(ha_cause_info[89s]),
-                    "target_site", "", "who"
-                  )
-                )
+                postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
                 and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
                 unless on (namespace, env, environment, team, target_site) (
                   (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0
@@ -196,13 +217,7 @@ groups:
               or (
                 (
                   (
-                    group by (namespace, env, environment, team, scope, target_site) (
-                      label_join(
-                        ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                        and present_over_time(ha_cause_info[89s]),
-                        "target_site", "", "who"
-                      )
-                    )
+                    postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
                     and on (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, scope) (
                         ha_open_outage_seconds{service="postgres",exported_service=""}
@@ -251,13 +266,7 @@ groups:
                     )
                   )
                   or (
-                    group by (namespace, env, environment, team, scope, target_site) (
-                      label_join(
-                        ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                        and present_over_time(ha_cause_info[89s]),
-                        "target_site", "", "who"
-                      )
-                    )
+                    postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
                     and on (namespace, env, environment, team, scope) (
                       min by (namespace, env, environment, team, scope) (
                         ha_open_outage_seconds{service="postgres",exported_service=""}
@@ -282,13 +291,7 @@ groups:
                       or (
                         (
                           (
-                            group by (namespace, env, environment, team, scope, target_site) (
-                              label_join(
-                                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                                and present_over_time(ha_cause_info[89s]),
-                                "target_site", "", "who"
-                              )
-                            )
+                            (postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s]))
                             * on (namespace, env, environment, team, scope) group_left ()
                               max by (namespace, env, environment, team, scope) (
                                 (
@@ -330,14 +333,9 @@ groups:
           or (
             last_over_time(postgres:behind_link[1m]) > time() - 45
             and on (namespace, env, environment, team) ALERTS{alertname="SiteLinkDown"}
-            unless on (namespace, env, environment, team, scope)
-              group by (namespace, env, environment, team, scope, target_site) (
-                label_join(
-                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                  and present_over_time(ha_cause_info[89s]),
-                  "target_site", "", "who"
-                )
-              )
+            unless on (namespace, env, environment, team, scope) (
+              postgres:silent_leaders and present_over_time(postgres:silent_leaders[89s])
+            )
           )
 
       # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
@@ -970,6 +968,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-2
+    interval: 15s
+    rules:
       # An exporter that cannot reach a member overestimates its lag, so an exporter that reaches it takes precedence. A
       # member that no exporter reaches is missing, which is another alert.
       - record: postgres:replication_lag_seconds:fresh
@@ -1207,12 +1208,26 @@ groups:
           )
           or 0 * max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
 
+      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      - record: postgres:former_leader_sites
+        expr: >-
+          group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_join(
+              label_join(
+                ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                "pg_cluster", "", "scope"
+              ),
+              "target_site", "", "who"
+            )
+          )
+
       # The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the member's
       # name.
       - record: postgres:sites_without_standby
         expr: >-
           max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 0
           and (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s])) == 0
+          unless (postgres:former_leader_sites and present_over_time(postgres:former_leader_sites[89s]))
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1401,12 +1416,8 @@ groups:
             end }} follows the leader, {{ $value }} expected
           description: >-
             The leader on the other site is up, but no member on this site responds, follows it and shares its history. If
-            the leader's site were lost now, all writes since then would be lost with it. {{ if printf
-            "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.pg_cluster $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query
-            }}This site had the leader before. Keep its PostgreSQL and any failover manager stopped until it has been made a
-            standby, or there will be two leaders.{{ else }}Check the link between the sites, then the members on this
-            site.{{ end }}
+            the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites,
+            then the members on this site.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteWithoutStandby.md{{ end }}
           dashboard_url: >-
@@ -1471,6 +1482,7 @@ groups:
               )
           )
           unless postgres:sites_with_unknown_loss
+          unless postgres:former_leader_sites
           unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
@@ -1536,96 +1548,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
-      - alert: PostgresSessionsRefused
-        expr: >-
-          (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
-            ) == 0
-          )
-          and on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (who,
-            is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSessionsRefused',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so
-            would all clients after a failover to it. Read the error in its log.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PostgresHungPostmaster
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            postgres_ha_canary_session_duration_seconds
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
-            ) == 0
-          )
-          and (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-            ) == 1
-          )
-          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
-            }}), existing ones are unaffected{{ range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresHungPostmaster',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
-            ha_cause_info{service='postgres',scope=%q,cause=~'new_sessions',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
-            notice this. Try to open a new session yourself.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
       # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
       - record: postgres:etcd_healthy:count
         expr: >-
@@ -1639,6 +1561,7 @@ groups:
       - alert: PostgresDcsWithoutQuorum
         expr: >-
           (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
+          unless postgres:former_leader_sites
           unless (
             max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_up) == 0
             and (
@@ -1723,6 +1646,96 @@ groups:
             defragment etcd first.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
+      - alert: PostgresSessionsRefused
+        expr: >-
+          (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
+            ) == 0
+          )
+          and on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (who,
+            is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSessionsRefused',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so
+            would all clients after a failover to it. Read the error in its log.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresHungPostmaster
+        expr: >-
+          max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            postgres_ha_canary_session_duration_seconds
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_canary_up and present_over_time(postgres_ha_canary_up[89s])
+            ) == 0
+          )
+          and (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+            ) == 1
+          )
+          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
+            label_replace(
+              ha_cause_level_info{service="postgres",cause_alert="PostgresSessionsRefused",exported_service=""},
+              "pg_cluster", "$1", "scope", "(.+)"
+            ),
+            "member", "$1", "who", "(.+)"
+          )
+        for: 90s
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
+            }}), existing ones are unaffected{{ range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresHungPostmaster',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or
+            ha_cause_info{service='postgres',scope=%q,cause=~'new_sessions',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
+            notice this. Try to open a new session yourself.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -2272,7 +2285,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
+  - name: postgres-ha-normal-4
     interval: 15s
     rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the

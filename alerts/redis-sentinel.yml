@@ -353,6 +353,7 @@ groups:
             and on (namespace, env, environment, team, scope) (
               ha_open_outage_seconds{service="redis",exported_service=""} > 45
             )
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
           )
 
       # Only for inhibit rules. It outlasts the alerts that it holds back.

@@ -155,9 +155,11 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL
-      # cluster and Redis master with a server there. The site must have been active, or all sites must be down. The shortest
-      # outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose state is
-      # unknown may be serving the users. A server that presents a bad certificate or any other error is not lost either. A
+      # cluster and Redis master with a server there. The site must have been active, or all sites must be down. After a
+      # takeover it stays lost while its former leader must stay stopped, whichever other parts have been started. The
+      # shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose
+      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
+      # change the pages on the lost site. A server that presents a bad certificate or any other error is not lost either. A
       # refusal or a reset may come from a router in front of the site, and the provider's URL from a CDN. If servers on the
       # site respond to other exporters, only the site's entry point is down.
       - alert: SiteLost
@@ -193,34 +195,43 @@ groups:
                 and on (namespace, env, environment, team) (
                   max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
                   unless on (namespace, env, environment, team) (
-                    site_info
-                    unless on (namespace, env, environment, team, target_site) (
-                      site:up:fresh and present_over_time(site:up:fresh[89s])
+                    (
+                      site_info
+                      unless on (namespace, env, environment, team, target_site) (
+                        site:up:fresh and present_over_time(site:up:fresh[89s])
+                      )
                     )
+                    or ha_cause_info{cause="dependency_down",exported_service=""}
                   )
                 )
               )
             )
             unless (
-              site:answering:fresh
-              or group by (namespace, env, environment, team, target_site) (
-                site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
-                and present_over_time(site_check_failure_info[89s])
-              )
-            )
-            unless group by (namespace, env, environment, team, target_site) (
               (
-                (
-                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                  and present_over_time(postgres_ha_member_state[89s])
-                ) == 1
-              )
-              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-              or (
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, master_name, node) (
-                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
+                site:answering:fresh
+                or group by (namespace, env, environment, team, target_site) (
+                  site_check_failure_info{check!="provider",reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}
+                  and present_over_time(site_check_failure_info[89s])
                 )
+                or group by (namespace, env, environment, team, target_site) (
+                  (
+                    (
+                      postgres_ha_member_state{state=~"primary|read_only|standby"}
+                      and present_over_time(postgres_ha_member_state[89s])
+                    ) == 1
+                  )
+                  or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                  or (
+                    redis_sentinel_node_site_info
+                    and on (namespace, env, environment, team, master_name, node) (
+                      (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
+                    )
+                  )
+                )
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "target_site", "", "who")
+                and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"}
               )
             )
           )
@@ -231,8 +242,10 @@ groups:
           component: site
           site: "{{ $labels.target_site }}"
           others: >-
-            {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}work{{ else }}fail{{ end }}
+            {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1 or
+            ha_cause_info{cause='dependency_down',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
+            $labels.team | query }}work{{ else }}fail{{ end }}
         annotations:
           summary: "{{ $labels.target_site }}: nothing there has responded for {{ $value | humanizeDuration }}"
           description: >-
@@ -246,7 +259,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Sites that have been down since a moment at which all sites were. A site whose state is unknown may be serving the
-      # users.
+      # users. One that lacks a dependency may only await its promotion, which must not change the pages on the lost site.
       - record: site:down_since_all_were:fresh
         expr: >-
           (
@@ -254,10 +267,13 @@ groups:
             and on (namespace, env, environment, team) (
               max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
-                site_info
-                unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                (
+                  site_info
+                  unless on (namespace, env, environment, team, target_site) (
+                    site:up:fresh and present_over_time(site:up:fresh[89s])
+                  )
                 )
+                or ha_cause_info{cause="dependency_down",exported_service=""}
               )
             )
           )
@@ -302,7 +318,8 @@ groups:
           )
 
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over. A
-      # site whose state is unknown may be serving the users. Thresholds: site:unready_patience_seconds = 75.
+      # site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which
+      # must not change the pages on the lost site. Thresholds: site:unready_patience_seconds = 75.
       - record: site:all_down_patience_seconds
         expr: >-
           (
@@ -325,10 +342,13 @@ groups:
           and on (namespace, env, environment, team) (
             max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
             unless on (namespace, env, environment, team) (
-              site_info
-              unless on (namespace, env, environment, team, target_site) (
-                site:up:fresh and present_over_time(site:up:fresh[89s])
+              (
+                site_info
+                unless on (namespace, env, environment, team, target_site) (
+                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                )
               )
+              or ha_cause_info{cause="dependency_down",exported_service=""}
             )
           )
 
@@ -426,7 +446,8 @@ groups:
           )
 
       # The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose
-      # state is unknown may be serving the users.
+      # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
+      # change the pages on the lost site.
       - alert: SiteDown
         expr: >-
           (
@@ -459,10 +480,13 @@ groups:
             (
               max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
-                site_info
-                unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                (
+                  site_info
+                  unless on (namespace, env, environment, team, target_site) (
+                    site:up:fresh and present_over_time(site:up:fresh[89s])
+                  )
                 )
+                or ha_cause_info{cause="dependency_down",exported_service=""}
               )
             )
             or ALERTS{alertname="SitesDown"}
@@ -505,7 +529,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A site whose state is unknown may be serving the users. Thresholds: site:often_down_ratio = 0.12.
+      # A site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion,
+      # which must not change the pages on the lost site. Thresholds: site:often_down_ratio = 0.12.
       - alert: SiteStandbyNotReady
         expr: >-
           (
@@ -542,7 +567,8 @@ groups:
             (
               max by (namespace, env, environment, team) (site:up:fresh) == 0
               unless on (namespace, env, environment, team) (
-                site_info unless on (namespace, env, environment, team, target_site) site:up:fresh
+                (site_info unless on (namespace, env, environment, team, target_site) site:up:fresh)
+                or ha_cause_info{cause="dependency_down",exported_service=""}
               )
             )
             or ALERTS{alertname="SitesDown"}
@@ -578,8 +604,11 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The name is missing or points to a wrong address. A site that is down has its own alerts. Each resolver has a series
-      # that shows whether its clients are served. A site whose state is unknown may be serving the users.
+      # The name is missing or points to a wrong address. A site that is down has its own alerts. But if a lost site responds
+      # again and passes the provider's check without serving, users are sent there for good, which its first page did not
+      # say. Each resolver has a series that shows whether its clients are served. A site whose state is unknown may be
+      # serving the users. One that lacks a dependency may only await its promotion, which must not change the pages on the
+      # lost site.
       - alert: SiteUnreachable
         expr: >-
           (
@@ -590,13 +619,27 @@ groups:
             ) == 0
           )
           unless on (namespace, env, environment, team) (
-            (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
-            or (
+            (
               max by (namespace, env, environment, team) (site:up:fresh and present_over_time(site:up:fresh[89s])) == 0
               unless on (namespace, env, environment, team) (
-                site_info
-                unless on (namespace, env, environment, team, target_site) (
-                  site:up:fresh and present_over_time(site:up:fresh[89s])
+                (
+                  site_info
+                  unless on (namespace, env, environment, team, target_site) (
+                    site:up:fresh and present_over_time(site:up:fresh[89s])
+                  )
+                )
+                or ha_cause_info{cause="dependency_down",exported_service=""}
+              )
+            )
+            or (
+              site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
+              unless on (namespace, env, environment, team, target_site) (
+                ALERTS{alertname="SiteDown",answers="no"}
+                and on (namespace, env, environment, team, target_site) site_http_status_code{check="public"}
+                and on (namespace, env, environment, team, target_site) site_check_up{check="provider"} == 1
+                unless on (namespace, env, environment, team) (
+                  max by (namespace, env, environment, team, scope) (ha_service_up{service="postgres",exported_service=""})
+                  == 0
                 )
               )
             )
@@ -610,10 +653,15 @@ groups:
           site: all
         annotations:
           summary: >-
-            No client reaches the public service.{{ range printf "group by (who, is)
+            No client reaches the public service.{{ with printf
+            "site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
+            $labels.environment $labels.team | query }} Users are sent to {{ first . | label "target_site" }}, which is
+            down{{ with printf "ha_cause_info{service='site',scope=%q,who!=''} unless on (job, instance, scope)
+            ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails'}" (first . | label
+            "target_site") | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ range printf "group by (who, is)
             (ha_cause_info{service='site',scope='all',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }} {{ .Labels.who }}:
-            {{ .Labels.is }}.{{ end }}
+            {{ .Labels.is }}.{{ end }}{{ end }}
           description: >-
             The site that should be active is up, but no resolver sends its clients to an address that serves them. Check the
             DNS record of the public name first.

@@ -163,7 +163,20 @@ RULES: list[Rule] = [
     define(
         "postgres:member_writable:fresh",
         expr="max by (pg_cluster, target_site, member) (fresh(postgres_ha_member_writable))"),
-    *behind_link("postgres", SILENT_LEADERS),
+    record(
+        "postgres:silent_leaders",
+        why="""
+            The sites that do not respond and may have the leader. An exporter that has seen no leader since its start, on a site that
+            is down, cannot know whether the other site has been promoted. SiteDown and SiteLinkDown report what it sees.""",
+        expr=f"""
+            {SILENT_LEADERS}
+            or group by (scope, target_site) (
+              label_join(postgres_ha_member_state{{state=~"timeout|unreachable"}} == 1, "scope", "", "pg_cluster")
+              and on (job, instance, scope) ha_open_outage_seconds{{service="postgres"}} + scalar(postgres:exporter_start_seconds)
+                >= on (job, instance) group_left () sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
+              and on () (
+                label_join(site_observer_info, "scope", "", "target_site") and on (job, instance, scope) ha_service_up == 0))"""),
+    *behind_link("postgres", "postgres:silent_leaders"),
     alert(
         "PostgresNoLeader", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
         when="""
@@ -494,6 +507,12 @@ RULES: list[Rule] = [
               fresh(ha_cause_info{service="postgres",cause="site_not_monitored"}),
               "pg_cluster", "$1", "scope", "(.+)"), "target_site", "$1", "who", "site (.+)"))"""),
     record(
+        "postgres:former_leader_sites",
+        why="After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.",
+        expr="""
+            group by (pg_cluster, target_site) (label_join(label_join(
+              ha_cause_info{service="postgres",cause="former_leader_site"}, "pg_cluster", "", "scope"), "target_site", "", "who"))"""),
+    record(
         "postgres:sites_without_standby",
         why="""
             The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the
@@ -501,6 +520,7 @@ RULES: list[Rule] = [
         expr=f"""
             max by (pg_cluster, target_site) (postgres_ha_expected_members) > 0
             and on (pg_cluster, target_site) postgres:healthy_members:count == 0
+            unless on (pg_cluster, target_site) postgres:former_leader_sites
             unless on (pg_cluster, target_site) (
               postgres:member_up:fresh == 0
               and on (pg_cluster, member) label_replace(
@@ -584,11 +604,8 @@ RULES: list[Rule] = [
             expected""",
         description="""
             The leader on the other site is up, but no member on this site responds, follows it and shares its history.
-            If the leader's site were lost now, all writes since then would be lost with it. {{ if printf
-            "ha_cause_info{service='postgres',cause='former_leader_site',scope=%q,who=%q}" $labels.pg_cluster $labels.target_site
-            | query }}This site had the leader before. Keep its PostgreSQL and any failover manager stopped until it has been made
-            a standby, or there will be two leaders.{{ else }}Check the link between the sites, then the members on this site.{{
-            end }}""",
+            If the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites, then
+            the members on this site.""",
         dashboard=HEALTH, of="pg_cluster",
         covered_by={"SiteLost": ON_ITS_SITE} | CUT_OFF),
 
@@ -624,6 +641,7 @@ RULES: list[Rule] = [
             postgres:site_prospective_loss_seconds:fresh
             > on (pg_cluster) group_left () postgres:rpo_objective_seconds
             unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss
+            unless on (pg_cluster, target_site) postgres:former_leader_sites
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="""
             {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
@@ -700,6 +718,7 @@ RULES: list[Rule] = [
             broken.""",
         expr="""
             postgres:etcd_healthy:count == 0
+            unless on (pg_cluster, target_site) postgres:former_leader_sites
             unless on (pg_cluster, target_site) (
               max by (pg_cluster, target_site) (postgres_ha_etcd_up) == 0
               and on (pg_cluster, target_site)

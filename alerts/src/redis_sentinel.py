@@ -152,7 +152,8 @@ RULES: list[Rule] = [
             unless on (scope, target_site) (
               group by (scope, target_site) (ha_holder_info{{service="redis"}})
               and on (target_site) ({SERVERS_RESPOND} or {CHECKS_PASS})
-              and on (scope) ha_open_outage_seconds{{service="redis"}} > scalar(redis:link_check_seconds))"""),
+              and on (scope) ha_open_outage_seconds{{service="redis"}} > scalar(redis:link_check_seconds)
+              unless on (target_site) ALERTS{{alertname="SiteLost"}})"""),
     alert(
         "RedisLostWithSite", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
         why="Only for inhibit rules. It outlasts the alerts that it holds back.",

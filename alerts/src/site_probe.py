@@ -20,6 +20,7 @@ fires. README.md explains the conventions, and runbooks/ALERT.md what to do.
 # A series that this exporter always has, and no other.
 MARKER = "site_down_objective_seconds"
 OUTAGES = "SiteDown|SitesDown|SiteUnreachable"
+LACKS_DEPENDENCY = 'ha_cause_info{cause="dependency_down"}'
 
 # The beginning of a summary. In a configuration with only checks, their site is called "none".
 AT_SITE = '{{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}'
@@ -140,8 +141,10 @@ RULES: list[Rule] = [
     record("site:up:fresh", "site:up"),
     define(
         "site:all_down",
-        why="A site whose state is unknown may be serving the users.",
-        expr="max(site:up:fresh) == 0 unless on () (site_info unless on (target_site) site:up:fresh)"),
+        why="""
+            A site whose state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which
+            must not change the pages on the lost site.""",
+        expr=f"max(site:up:fresh) == 0 unless on () (site_info unless on (target_site) site:up:fresh or {LACKS_DEPENDENCY})"),
     define(
         "site:clients_led_to_several:fresh",
         expr="""
@@ -233,15 +236,20 @@ RULES: list[Rule] = [
         expr=SERVERS_RESPOND),
     define(
         "site:lost_seconds:fresh",
-        why="The site must have been active, or all sites must be down.",
+        why="""
+            The site must have been active, or all sites must be down. After a takeover it stays lost while its former leader must stay
+            stopped, whichever other parts have been started.""",
         expr="""
             site:outage_seconds
             and on (target_site) (site:active_down:fresh or site:down and on () site:all_down)
-            unless on (target_site) site:responding:fresh
-            unless on (target_site) site:inhabited:fresh"""),
+            unless on (target_site) (
+              (site:responding:fresh or site:inhabited:fresh)
+              unless on (target_site) (
+                label_join(ha_cause_info{cause="former_leader_site"}, "target_site", "", "who")
+                and on (target_site) ALERTS{alertname="SiteLost"}))"""),
     alert(
         "SiteLost", FOR_ALERTMANAGER, site=TARGET_SITE,
-        labels={"others": '{{ if query "site:up:fresh == 1" }}work{{ else }}fail{{ end }}'},
+        labels={"others": """{{ if query "site:up:fresh == 1 or ha_cause_info{cause='dependency_down'}" }}work{{ else }}fail{{ end }}"""},
         why="""
             It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL cluster and Redis
             master with a server there.""",
@@ -402,14 +410,23 @@ RULES: list[Rule] = [
     alert(
         "SiteUnreachable", P0, for_="45s",
         when="a site is up, but DNS has sent no client to it for 45 s",
-        why="The name is missing or points to a wrong address. A site that is down has its own alerts.",
+        why="""
+            The name is missing or points to a wrong address. A site that is down has its own alerts. But if a lost site responds again
+            and passes the provider's check without serving, users are sent there for good, which its first page did not say.""",
         expr="""
             max(site:clients_up:fresh) == 0
-            unless on () (site:active_down:fresh or site:all_down)""",
+            unless on () (
+              site:all_down
+              or site:active_down:fresh unless on (target_site) (
+                ALERTS{alertname="SiteDown",answers="no"}
+                and on (target_site) site_http_status_code{check="public"}
+                and on (target_site) site_check_up{check="provider"} == 1
+                unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
         summary="""
-            No client reaches the public service.{{ range query "group by (who, is)
+            No client reaches the public service.{{ with query "site:active_down:fresh" }} Users are sent to {{ first . | label
+            "target_site" }}, which is down""" + why_down('(first . | label "target_site")') + """.{{ else }}{{ range query "group by (who, is)
             (ha_cause_info{service='site',scope='all',who!=''})" | sortByLabel "who" }} {{ .Labels.who }}: {{ .Labels.is
-            }}.{{ end }}""",
+            }}.{{ end }}{{ end }}""",
         description="""
             The site that should be active is up, but no resolver sends its clients to an address that serves them.
             Check the DNS record of the public name first.""",

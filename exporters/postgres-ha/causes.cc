@@ -150,13 +150,10 @@ const Cause kSiteSilent{"site_silent",
                         FaultLevel::kOutage,
                         "PostgresNoLeader"};
 const Cause kFormerLeadersSite{
-    "former_leader_site",
-    "another site has the leader, and this one is not known to have been made a standby",
+    "former_leader_site", "another site has the leader, and this one is not known to have been made a standby",
     "Keep the former leader's PostgreSQL and any failover manager there stopped, also after a reboot, until its site "
     "has been made a standby (procedures/site-lost.md). Otherwise there will be two leaders.",
-    "PostgresStandbyMissing",
-    FaultLevel::kDanger,
-    "PostgresSiteWithoutStandby"};
+    "PostgresStandbyMissing", FaultLevel::kDefect};
 const Cause kEtcdNotWatched{
     "etcd_not_watched",
     "the state of Patroni's store (etcd, Consul, ZooKeeper or Kubernetes) is unknown, because no etcd is configured in "

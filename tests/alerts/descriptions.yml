@@ -8,10 +8,6 @@ PiholesDown: >-
 PostgresNobodyLooking: >-
   The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error. Check
   the exporter's password, pg_hba.conf and the network.
-PostgresSiteWithoutStandby: >-
-  The leader on the other site is up, but no member on this site responds, follows it and shares its history. If the
-  leader's site were lost now, all writes since then would be lost with it. Check the link between the sites, then the
-  members on this site.
 PostgresTargetSilent: >-
   The exporter's status page shows the error.
 RedisBacklogTooSmall: >-

@@ -469,7 +469,6 @@ tests:
         values: 1x30
       - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresRpoAtRisk"}', values: 1x30}
       - {series: 'ha_cause_level_info{service="postgres",scope="b",cause_alert="PostgresSiteWithoutStandby"}', values: 1x30}
-      - {series: 'ha_cause_info{service="postgres",scope="b",who="far",cause="former_leader_site"}', values: 1x30}
     alert_rule_test:
       - eval_time: 5m
         alertname: PostgresSiteWithoutStandby
@@ -477,11 +476,6 @@ tests:
           - exp_labels: {pg_cluster: b, target_site: far, site: far, severity: critical, priority: P1, component: postgres}
             exp_annotations:
               summary: "b: no member on site far follows the leader, 2 expected"
-              description: >-
-                The leader on the other site is up, but no member on this site responds, follows it and shares its history. If the
-                leader's site were lost now, all writes since then would be lost with it. This site had the leader
-                before. Keep its PostgreSQL and any failover manager stopped until it has been made a standby, or there
-                will be two leaders.
       - eval_time: 5m
         alertname: PostgresStandbyMissing
         exp_alerts:

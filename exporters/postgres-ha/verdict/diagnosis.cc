@@ -271,10 +271,7 @@ Causes OfFormerLeadersSites(const ClusterSnapshot& cluster) {
   Causes causes;
   for (auto& site : cluster.sites) {
     if (!IsFormerLeadersSite(cluster, site) || site.expected_members == 0) continue;
-    const Cause* lesser = HasFollower(cluster, site) ? &cause::kFewMembers : nullptr;
-    causes.push_back({.cause = &cause::kFormerLeadersSite,
-                      .who = site.name,
-                      .judged_as = site.unmonitored ? site.unmonitored : lesser});
+    causes.push_back({.cause = &cause::kFormerLeadersSite, .who = site.name, .judged_as = site.unmonitored});
   }
   return causes;
 }

@@ -31,8 +31,6 @@ Causes OfStoreOutage(const EtcdHealth& etcd);
 Causes WithoutAdviceToStart(Causes of_store);
 // Names the sites that must stay stopped after a takeover.
 Causes OfFormerLeadersSites(const ClusterSnapshot& cluster);
-// Whether a member of the site follows the leader, as far as is known.
-bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site);
 
 Causes OfMissingData(const DataStatus& data);
 // Adds what is missing of the data, which applies whether or not the cluster is up.

@@ -107,8 +107,18 @@ Causes OfSuccessors(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+// Whether a member of the site follows the leader, as far as is known.
+bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
+  return std::ranges::any_of(cluster.members, [&](const MemberSnapshot& m) {
+    if (m.id.site != site.name || m.retired) return false;
+    const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
+    return m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at) || m.lag.is_fed_unseen;
+  });
+}
+
 Causes OfSite(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
-  if (site.unmonitored != nullptr) return {};
+  // Each of these has a cause of its own.
+  if (site.unmonitored != nullptr || IsFormerLeadersSite(cluster, site)) return {};
   int known = 0;
   bool has_idle_disconnected = false;  // Without writes, no lag reveals it.
   for (auto& m : cluster.members) {
@@ -162,14 +172,6 @@ bool IsMisrouted(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
 }
 
 }  // namespace
-
-bool HasFollower(const ClusterSnapshot& cluster, const SiteSnapshot& site) {
-  return std::ranges::any_of(cluster.members, [&](const MemberSnapshot& m) {
-    if (m.id.site != site.name || m.retired) return false;
-    const bool is_broken = IsDisconnected(cluster, m) || m.server.foreign || m.lag.diverged_bytes > 0;
-    return m.responds ? !is_broken : !m.sql || IsStreamedTo(m, cluster.now.at) || m.lag.is_fed_unseen;
-  });
-}
 
 Causes OfRedundancy(const ClusterSnapshot& cluster) {
   Causes causes;

@@ -278,7 +278,7 @@ TEST(Takeover, ManualPromotionEndsTheCallForIt) {
 
 void ExpectFirstSiteToStayStopped(const Sites& sites) {
   EXPECT_THAT(sites.Causes(), Contains("former_leader_site on-premise"));
-  EXPECT_THAT(sites.Causes(), testing::Each(Not(HasSubstr("etcd"))));
+  EXPECT_THAT(sites.Causes(), testing::Each(Not(testing::ContainsRegex("etcd|site_without_standby|rpo_at_risk"))));
   EXPECT_THAT(sites.Advice(), HasSubstr("Keep the former leader's PostgreSQL and any failover manager there stopped"));
 }
 
