@@ -45,6 +45,7 @@ FAULTS = {
     "deep": lambda status, body: (200, b"[" * 1000000 + b"]" * 1000000),
     "ftl-not-running": lambda status, body: (200, read("v5/FTLnotrunning")),
     "500": lambda status, body: (500, read("v6/nopw_nogravity_info_version")),
+    "502": lambda status, body: (502, b"<html><body>Bad Gateway</body></html>"),
     "404": lambda status, body: (404, read("v6/not_found")),
     "401": lambda status, body: (401, read("v6/summary_no_sid")),
 }

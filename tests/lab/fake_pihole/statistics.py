@@ -33,6 +33,8 @@ class Statistics:
             self.counters["forwarded"] += how == "unanswered"
             self.counters["failed"] += how == "unanswered" and reply != "UNKNOWN"
             self.counters["inserted"] += how == "forwarded" and reply == "IP"
+            if question.name == "pi.hole":  # FTL leaves its own name out of the statistics.
+                return
             slot = self.slots.setdefault(self.slot_of(time.time()), collections.Counter())
             column = {"stale": "cached", "local": "cached", "unanswered": "forwarded"}.get(how, how)
             status = {"blocked": "GRAVITY", "cached": "CACHE", "local": "CACHE",
