@@ -200,17 +200,23 @@ groups:
         expr: >-
           (
             (
-              time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds)
-              > max by (namespace, env, environment, team, backup) (backup_wal_age_objective_seconds)
+              (
+                time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds)
+                > max by (namespace, env, environment, team, backup) (backup_wal_age_objective_seconds)
+              )
+              unless on (namespace, env, environment, team, backup) backup_wal_caught_up == 1
             )
-            unless on (namespace, env, environment, team, backup) backup_wal_caught_up == 1
+            or (
+              time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds) > 900
+              and min by (namespace, env, environment, team, backup) (backup_wal_unarchived_segments) > 2
+            )
           )
-          or (
-            time() - max by (namespace, env, environment, team, backup) (backup_wal_newest_timestamp_seconds) > 900
-            and min by (namespace, env, environment, team, backup) (backup_wal_unarchived_segments) > 2
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="BackupWalOld",alertstate="firing"}
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -428,11 +434,18 @@ groups:
     rules:
       - alert: BackupCopiesLate
         expr: >-
-          max by (namespace, env, environment, team, backup, place, target_site) (
-            sum without (state) (backup_copies{state=~"late|different"})
-          ) > 0
+          (
+            max by (namespace, env, environment, team, backup, place, target_site) (
+              sum without (state) (backup_copies{state=~"late|different"})
+            ) > 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="BackupCopiesLate",alertstate="firing"}
+          )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -531,25 +544,32 @@ groups:
       # BackupCopiesLate reports an empty repository of pgBackRest beside others.
       - alert: BackupPlaceUnreadable
         expr: >-
-          max by (namespace, env, environment, team, backup, place, target_site) (
-            backup_place_state{state="ok"}
-            or label_replace(
-              label_replace(
-                backup_pgbackrest_state{state="ok"}
-                unless on (namespace, env, environment, team, backup) (
-                  backup_pgbackrest_state{state="not_found"} == 1
-                  and on (namespace, env, environment, team, backup) (
-                    backup_copies{place=~"pgBackRest repo.+",state="late"} > 0
-                  )
+          (
+            max by (namespace, env, environment, team, backup, place, target_site) (
+              backup_place_state{state="ok"}
+              or label_replace(
+                label_replace(
+                  backup_pgbackrest_state{state="ok"}
+                  unless on (namespace, env, environment, team, backup) (
+                    backup_pgbackrest_state{state="not_found"} == 1
+                    and on (namespace, env, environment, team, backup) (
+                      backup_copies{place=~"pgBackRest repo.+",state="late"} > 0
+                    )
+                  ),
+                  "place", "pgBackRest", "", ""
                 ),
-                "place", "pgBackRest", "", ""
-              ),
-              "target_site", "all", "", ""
-            )
-            or backup:wal_archive_state{state="ok"}
-          ) == 0
+                "target_site", "all", "", ""
+              )
+              or backup:wal_archive_state{state="ok"}
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"}
+          )
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -583,7 +603,7 @@ groups:
           < on (namespace, env, environment, team, backup) group_left ()
             max by (namespace, env, environment, team, backup) (backup_next_file_bytes)
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

@@ -316,7 +316,7 @@ groups:
             > month:budget_seconds
           )
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

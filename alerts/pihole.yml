@@ -227,7 +227,7 @@ groups:
             ) == 1,
             "pihole", "$1", "scope", "(.+)"
           )
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -266,7 +266,7 @@ groups:
           )
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_drift_objective_seconds)
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -342,7 +342,7 @@ groups:
               max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -419,7 +419,7 @@ groups:
           )
           unless pihole:exporters_out_of_reach
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -705,7 +705,7 @@ groups:
             ) == 1
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -740,7 +740,7 @@ groups:
             pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
           ) == 1
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -772,7 +772,7 @@ groups:
           )
           unless on (namespace, env, environment, team, pihole) pihole:not_resolving
         for: 3m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -798,7 +798,7 @@ groups:
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
           and on (namespace, env, environment, team, job, instance) pihole_drift_objective_seconds
         for: 1m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -930,7 +930,7 @@ groups:
               ALERTS{alertname="PiholeFilteringBroken",alertstate="firing"}
           )
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -974,7 +974,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1006,7 +1006,7 @@ groups:
             pihole_state{state="api_denied"} and present_over_time(pihole_state{state="api_denied"}[89s])
           ) == 1
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1038,7 +1038,7 @@ groups:
               ALERTS{alertname="PiholeDnsEngineFailed",alertstate="firing"}
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1064,7 +1064,7 @@ groups:
       - alert: PiholeGravityUnreadable
         expr: max by (namespace, env, environment, team, pihole) (pihole_gravity_up) == 0
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1091,7 +1091,7 @@ groups:
           > on (namespace, env, environment, team) group_left ()
             max by (namespace, env, environment, team) (pihole_gravity_age_objective_seconds)
         for: 1h
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1114,7 +1114,7 @@ groups:
             sum without (type, exported_type, status) (last_over_time(pihole_lists{enabled="true",status=~"failed.*"}[30m]))
           ) > 0
         for: 2d
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1140,7 +1140,7 @@ groups:
               max by (namespace, env, environment, team) (pihole_seats_objective_ratio)
           )
         for: 30m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1168,7 +1168,7 @@ groups:
             "pihole", "$1", "scope", "(.+)"
           )
         for: 1h
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1218,7 +1218,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -1340,7 +1340,7 @@ groups:
             "pihole", "$1", "scope", "(.+)"
           )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

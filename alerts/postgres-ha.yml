@@ -642,6 +642,10 @@ groups:
             postgres:write_route_wrong_role_seconds:increase3m
             and present_over_time(postgres:write_route_wrong_role_seconds:increase3m[89s])
           )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresWriteRouteDown",alertstate="firing"}
+          )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -786,9 +790,16 @@ groups:
       # postgres:blocked_clients_seconds = 60.
       - alert: PostgresClientsBlocked
         expr: >-
-          max by (namespace, env, environment, team, pg_cluster) (
-            postgres_ha_clients_blocked_seconds and present_over_time(postgres_ha_clients_blocked_seconds[89s])
-          ) >= 60
+          (
+            max by (namespace, env, environment, team, pg_cluster) (
+              postgres_ha_clients_blocked_seconds and present_over_time(postgres_ha_clients_blocked_seconds[89s])
+            ) >= 60
+          )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresWriteRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresClientsBlocked",alertstate="firing"}
+          )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -968,9 +979,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-2
-    interval: 15s
-    rules:
       # An exporter that cannot reach a member overestimates its lag, so an exporter that reaches it takes precedence. A
       # member that no exporter reaches is missing, which is another alert.
       - record: postgres:replication_lag_seconds:fresh
@@ -1120,7 +1128,7 @@ groups:
               ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1208,10 +1216,13 @@ groups:
           )
           or 0 * max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
 
-      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
-      - record: postgres:former_leader_sites
+      # The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the member's
+      # name. After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      - record: postgres:sites_without_standby
         expr: >-
-          group by (namespace, env, environment, team, pg_cluster, target_site) (
+          max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 0
+          and (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s])) == 0
+          unless group by (namespace, env, environment, team, pg_cluster, target_site) (
             label_join(
               label_join(
                 ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
@@ -1220,14 +1231,6 @@ groups:
               "target_site", "", "who"
             )
           )
-
-      # The leader may still stream to a member that no exporter reaches. Patroni gives the standby's session the member's
-      # name.
-      - record: postgres:sites_without_standby
-        expr: >-
-          max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members) > 0
-          and (postgres:healthy_members:count and present_over_time(postgres:healthy_members:count[89s])) == 0
-          unless (postgres:former_leader_sites and present_over_time(postgres:former_leader_sites[89s]))
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (
               max by (namespace, env, environment, team, pg_cluster, target_site, member) (
@@ -1340,7 +1343,7 @@ groups:
                 group by (namespace, env, environment, team, pg_cluster) (postgres_ha_expected_members)
             )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1404,7 +1407,7 @@ groups:
               ALERTS{alertname="PostgresSiteWithoutStandby",alertstate="firing"}
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 90s
         labels:
           severity: critical
           priority: P1
@@ -1446,6 +1449,7 @@ groups:
             )
           )
 
+      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - record: postgres:sites_with_unknown_loss
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, target_site) (
@@ -1465,6 +1469,15 @@ groups:
               "member", "$1", "who", "(.+)"
             )
           )
+          or group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_join(
+              label_join(
+                ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                "pg_cluster", "", "scope"
+              ),
+              "target_site", "", "who"
+            )
+          )
 
       - alert: PostgresRpoAtRisk
         expr: >-
@@ -1482,7 +1495,6 @@ groups:
               )
           )
           unless postgres:sites_with_unknown_loss
-          unless postgres:former_leader_sites
           unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
@@ -1495,12 +1507,12 @@ groups:
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            ALERTS{alertname=~"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|SiteWithoutStandby)|SiteLost",alertstate="firing"}
             unless on (namespace, env, environment, team, pg_cluster, target_site)
               ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1528,7 +1540,7 @@ groups:
             and postgres_ha_member_diverged == 1
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 105s
         labels:
           severity: critical
           priority: P1
@@ -1548,110 +1560,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
-      - record: postgres:etcd_healthy:count
-        expr: >-
-          sum by (namespace, env, environment, team, pg_cluster, target_site) (
-            max by (namespace, env, environment, team, pg_cluster, target_site, endpoint, exported_endpoint) (
-              (postgres_ha_etcd_healthy or postgres_ha_etcd_up) and time() - timestamp(postgres_ha_etcd_up) < 90
-            )
-          )
-
-      # If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is broken.
-      - alert: PostgresDcsWithoutQuorum
-        expr: >-
-          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
-          unless postgres:former_leader_sites
-          unless (
-            max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_up) == 0
-            and (
-              max by (namespace, env, environment, team, pg_cluster, target_site) (
-                changes(postgres_ha_patroni_dcs_last_seen_timestamp_seconds[2m])
-              ) > 0
-            )
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
-              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: etcd{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
-            has no quorum{{ range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDcsWithoutQuorum',who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
-            steps down after about ttl seconds. No member can be promoted until etcd is back. The status page and the runbook
-            say what to start.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - alert: PostgresDcsAlarm
-        expr: >-
-          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
-          and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
-          unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            ALERTS{alertname="SiteLost",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
-              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
-          )
-        for: 90s
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: postgres
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes{{ if ne $labels.target_site "local" }}
-            on site {{ $labels.target_site }}{{ end }}
-          description: >-
-            No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
-            defragment etcd first.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: postgres-ha-normal-3
+  - name: postgres-ha-normal-2
     interval: 15s
     rules:
       - alert: PostgresSessionsRefused
@@ -1669,7 +1578,7 @@ groups:
             "member", "$1", "who", "(.+)"
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1714,8 +1623,13 @@ groups:
             ),
             "member", "$1", "who", "(.+)"
           )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"}
+          )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1736,6 +1650,122 @@ groups:
             notice this. Try to open a new session yourself.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # A member is healthy if it has a quorum and can commit. Thresholds: postgres:freshness_seconds = 90.
+      - record: postgres:etcd_healthy:count
+        expr: >-
+          sum by (namespace, env, environment, team, pg_cluster, target_site) (
+            max by (namespace, env, environment, team, pg_cluster, target_site, endpoint, exported_endpoint) (
+              (postgres_ha_etcd_healthy or postgres_ha_etcd_up) and time() - timestamp(postgres_ha_etcd_up) < 90
+            )
+          )
+
+      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
+      - record: postgres:sites_without_quorum
+        expr: >-
+          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
+          unless group by (namespace, env, environment, team, pg_cluster, target_site) (
+            label_join(
+              label_join(
+                ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                "pg_cluster", "", "scope"
+              ),
+              "target_site", "", "who"
+            )
+          )
+
+      # If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is broken.
+      - alert: PostgresDcsWithoutQuorum
+        expr: >-
+          postgres:sites_without_quorum and present_over_time(postgres:sites_without_quorum[89s])
+          unless (
+            max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_etcd_up) == 0
+            and (
+              max by (namespace, env, environment, team, pg_cluster, target_site) (
+                changes(postgres_ha_patroni_dcs_last_seen_timestamp_seconds[2m])
+              ) > 0
+            )
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            ALERTS{alertname=~"PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresDcsWithoutQuorum",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: etcd{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
+            has no quorum{{ range printf "group by (who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDcsWithoutQuorum',who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+          description: >-
+            No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
+            steps down after about ttl seconds. No member can be promoted until etcd is back. The status page and the runbook
+            say what to start.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      - alert: PostgresDcsAlarm
+        expr: >-
+          (postgres:etcd_healthy:count and present_over_time(postgres:etcd_healthy:count[89s])) == 0
+          and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_etcd_alarms > 0
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, pg_cluster, target_site) (
+            ALERTS{alertname="SiteLost",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster, target_site)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="PostgresDcsAlarm",alertstate="firing"}
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: postgres
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.pg_cluster }}: etcd has raised an alarm and accepts no writes{{ if ne $labels.target_site "local" }}
+            on site {{ $labels.target_site }}{{ end }}
+          description: >-
+            No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
+            defragment etcd first.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
@@ -1818,7 +1848,7 @@ groups:
             ) == 1
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 90s
         labels:
           severity: critical
           priority: P1
@@ -1902,8 +1932,12 @@ groups:
             unless on (namespace, env, environment, team, scope)
               ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
           )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
+          )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1978,7 +2012,7 @@ groups:
               ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
           )
         for: 3m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -2185,38 +2219,6 @@ groups:
             )
           )
 
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
-                (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
-                      (
-                        postgres_ha_last_incident_timestamp_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or postgres_ha_last_incident_timestamp_seconds
-                    )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
-            )
-          )
-
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
       # postgres:event_window_seconds = 3600.
       - alert: PostgresFailover
@@ -2264,6 +2266,41 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+          )
+
       # Thresholds: postgres:repeated_crashes = 3.
       - alert: PostgresLeaderCrashing
         expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
@@ -2285,9 +2322,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-4
-    interval: 15s
-    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
       - record: postgres:last_outage_low_seconds
@@ -2741,7 +2775,7 @@ groups:
               or postgres_ha_last_incident_timestamp_seconds{kind="timeline_regression"}
             )
           ) < 3600
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -2786,7 +2820,7 @@ groups:
           )
           and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2900,7 +2934,7 @@ groups:
               ALERTS{alertname="PostgresStandbyMissing",alertstate="firing"}
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2932,7 +2966,7 @@ groups:
             postgres_ha_haproxy_routing_mismatch and present_over_time(postgres_ha_haproxy_routing_mismatch[89s])
           ) == 1
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3097,8 +3131,15 @@ groups:
               ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 1
           )
+          unless on (namespace, env, environment, team, scope) (
+            label_join(
+              ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+",alertstate="firing"},
+              "scope", "", "pg_cluster"
+            )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="PostgresWeakened",alertstate="firing"}
+          )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3128,7 +3169,7 @@ groups:
             - (postgres:etcd_healthy:count > 0)
           ) > 0
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3186,7 +3227,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3223,7 +3264,7 @@ groups:
             * max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3258,7 +3299,7 @@ groups:
             postgres_ha_slot_retained_bytes > (postgres_ha_slot_retained_bytes + postgres_ha_slot_safe_bytes) * 0.8
           )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3281,7 +3322,7 @@ groups:
       - alert: PostgresFailoverPaused
         expr: max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_patroni_paused) == 1
         for: 1h
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3308,7 +3349,7 @@ groups:
           > on (namespace, env, environment, team, pg_cluster) group_left ()
             max by (namespace, env, environment, team, pg_cluster) (postgres_ha_clock_offset_objective_seconds)
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3357,7 +3398,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3394,7 +3435,7 @@ groups:
             postgres_ha_wraparound_vacuum_ratio + (1 - postgres_ha_wraparound_vacuum_ratio) * 0.5
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3418,7 +3459,7 @@ groups:
       - alert: PostgresSequenceRunningOut
         expr: max by (namespace, env, environment, team, pg_cluster, sequence) (postgres_ha_sequence_used_ratio) >= 0.9
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3694,7 +3735,7 @@ groups:
             "pg_cluster", "$1", "scope", "(.+)"
           )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3762,7 +3803,7 @@ groups:
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_connections
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3818,8 +3859,13 @@ groups:
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team, pg_cluster) (
+            ALERTS{alertname="PostgresSiteNotMonitored",alertstate="firing"}
+            unless on (namespace, env, environment, team, pg_cluster)
+              ALERTS{alertname="PostgresLagUnknown",alertstate="firing"}
+          )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

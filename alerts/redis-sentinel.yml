@@ -553,6 +553,10 @@ groups:
               ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisWriteRouteDown",alertstate="firing"}
+          )
         keep_firing_for: 2m
         labels:
           severity: critical
@@ -781,7 +785,7 @@ groups:
             redis_sentinel_master_addresses and present_over_time(redis_sentinel_master_addresses[89s])
           ) > 1
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 90s
         labels:
           severity: critical
           priority: P1
@@ -883,7 +887,7 @@ groups:
               ALERTS{alertname="RedisFailoverNotPossible",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -923,7 +927,7 @@ groups:
             redis_sentinel_replication_loop and present_over_time(redis_sentinel_replication_loop[89s])
           ) == 1
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1014,8 +1018,13 @@ groups:
                 )
             ) == 0
           )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisAofWriteFailing",alertstate="firing"}
+          )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1063,8 +1072,13 @@ groups:
         expr: >-
           redis:node_errors:increase3m{error!~"READONLY|MISCONF"} and present_over_time(redis:node_errors:increase3m[89s])
           unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisWritesRefused",alertstate="firing"}
+          )
         for: 4m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1095,24 +1109,31 @@ groups:
       - alert: RedisReadOnlyErrors
         expr: >-
           (
-            redis:node_errors:increase3m{error="READONLY"} and present_over_time(redis:node_errors:increase3m[89s])
-            unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+            (
+              redis:node_errors:increase3m{error="READONLY"} and present_over_time(redis:node_errors:increase3m[89s])
+              unless on (namespace, env, environment, team, master_name, node) redis:harmful_rejections{kind="writes"} == 0
+            )
+            or on (namespace, env, environment, team, master_name, node) (
+              max by (namespace, env, environment, team, master_name, node) (
+                increase(redis_sentinel_replication_local_writes_total[3m])
+              )
+              and on (namespace, env, environment, team, master_name, node) label_replace(
+                label_replace(
+                  ha_cause_info{service="redis",cause="writes_stay_on_replica",exported_service=""}
+                  and present_over_time(ha_cause_info[89s]),
+                  "node", "$1", "who", "(.+)"
+                ),
+                "master_name", "$1", "scope", "(.+)"
+              )
+            )
           )
-          or on (namespace, env, environment, team, master_name, node) (
-            max by (namespace, env, environment, team, master_name, node) (
-              increase(redis_sentinel_replication_local_writes_total[3m])
-            )
-            and on (namespace, env, environment, team, master_name, node) label_replace(
-              label_replace(
-                ha_cause_info{service="redis",cause="writes_stay_on_replica",exported_service=""}
-                and present_over_time(ha_cause_info[89s]),
-                "node", "$1", "who", "(.+)"
-              ),
-              "master_name", "$1", "scope", "(.+)"
-            )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisReadOnlyErrors",alertstate="firing"}
           )
         for: 4m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1188,17 +1209,24 @@ groups:
       # redis:refused_clients_tolerated = 30.
       - alert: RedisClientsRefused
         expr: >-
-          (redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])) > 30
-          or on (namespace, env, environment, team, master_name, node) (
-            redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
-            and on (namespace, env, environment, team, master_name, node) (
-              sum by (namespace, env, environment, team, master_name, node) (
-                redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
-              ) > 30
+          (
+            (redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])) > 30
+            or on (namespace, env, environment, team, master_name, node) (
+              redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
+              and on (namespace, env, environment, team, master_name, node) (
+                sum by (namespace, env, environment, team, master_name, node) (
+                  redis:refused_clients:increase3m and present_over_time(redis:refused_clients:increase3m[89s])
+                ) > 30
+              )
             )
           )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisClientsRefused",alertstate="firing"}
+          )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1423,7 +1451,7 @@ groups:
             ) == 0
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1451,24 +1479,31 @@ groups:
       # the master and missing rights do not count. Thresholds: redis:canary_patience_seconds = 60.
       - alert: RedisCanaryFailing
         expr: >-
-          min by (namespace, env, environment, team, master_name) (
-            (
+          (
+            min by (namespace, env, environment, team, master_name) (
               (
-                increase(redis_sentinel_canary_unavailable_seconds_total[3m])
-                - on (namespace, env, environment, team, job, instance, master_name) group_left ()
-                  max by (namespace, env, environment, team, job, instance, master_name) (
-                    label_replace(
-                      increase(ha_unavailable_seconds_total{service="redis",exported_service=""}[3m]),
-                      "master_name", "$1", "scope", "(.+)"
+                (
+                  increase(redis_sentinel_canary_unavailable_seconds_total[3m])
+                  - on (namespace, env, environment, team, job, instance, master_name) group_left ()
+                    max by (namespace, env, environment, team, job, instance, master_name) (
+                      label_replace(
+                        increase(ha_unavailable_seconds_total{service="redis",exported_service=""}[3m]),
+                        "master_name", "$1", "scope", "(.+)"
+                      )
                     )
-                  )
+                )
+                or increase(redis_sentinel_canary_unavailable_seconds_total[3m])
               )
-              or increase(redis_sentinel_canary_unavailable_seconds_total[3m])
-            )
-            and on (namespace, env, environment, team, job, instance, master_name)
-              label_replace(ha_service_up{service="redis",exported_service=""} == 1, "master_name", "$1", "scope", "(.+)")
-          ) > 60
-        keep_firing_for: 2m
+              and on (namespace, env, environment, team, job, instance, master_name)
+                label_replace(ha_service_up{service="redis",exported_service=""} == 1, "master_name", "$1", "scope", "(.+)")
+            ) > 60
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisCanaryFailing",alertstate="firing"}
+          )
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1492,47 +1527,57 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      - record: redis:new_clients_checked:fresh
+        expr: >-
+          max by (namespace, env, environment, team, master_name) (
+            redis_sentinel_new_clients_checked and present_over_time(redis_sentinel_new_clients_checked[89s])
+          )
+
       # Masters that are monitored (ha_look_interval_seconds is always present) but whose state is unknown.
       - alert: RedisNobodyLooking
         expr: >-
           (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="redis",exported_service=""}
-            )
-            unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-          )
-          or (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="redis_rw",exported_service=""}
-            )
-            and on (namespace, env, environment, team, scope) (
+            (
               max by (namespace, env, environment, team, service, scope) (
+                ha_look_interval_seconds{service="redis",exported_service=""}
+              )
+              unless max by (namespace, env, environment, team, service, scope) (
                 ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-              ) == 1
+              )
             )
-            unless max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
+            or (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_look_interval_seconds{service="redis_rw",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 1
+              )
+              unless max by (namespace, env, environment, team, service, scope) (
+                ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
+              )
+            )
+            or (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_look_interval_seconds{service="redis",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) label_replace(
+                (redis:new_clients_checked:fresh and present_over_time(redis:new_clients_checked:fresh[89s])) == 0,
+                "scope", "$1", "master_name", "(.+)"
+              )
+            )
+            or label_replace(
+              max by (namespace, env, environment, team, deployment) (redis_sentinel_unwatched_masters) > 0,
+              "scope", "$1", "deployment", "(.+)"
             )
           )
-          or (
-            max by (namespace, env, environment, team, service, scope) (
-              ha_look_interval_seconds{service="redis",exported_service=""}
-            )
-            and on (namespace, env, environment, team, scope) label_replace(
-              max by (namespace, env, environment, team, master_name) (
-                redis_sentinel_new_clients_checked and present_over_time(redis_sentinel_new_clients_checked[89s])
-              ) == 0,
-              "scope", "$1", "master_name", "(.+)"
-            )
-          )
-          or label_replace(
-            max by (namespace, env, environment, team, deployment) (redis_sentinel_unwatched_masters) > 0,
-            "scope", "$1", "deployment", "(.+)"
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1563,9 +1608,14 @@ groups:
       # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
       # give a deployment the same name.
       - alert: RedisNoSentinelAnswers
-        expr: max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+        expr: >-
+          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
+          )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1668,54 +1718,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: redis:fails_often_ratio = 0.025.
-      - alert: ServiceFailsOften
-        expr: >-
-          label_replace(
-            max by (namespace, env, environment, team, scope) (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                and on (namespace, env, environment, team, job, instance, service, scope)
-                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
-                or ALERTS{alertname="ServiceFailsOften",component="redis"}
-              )
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-          unless on (namespace, env, environment, team, master_name) (
-            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, master_name)
-              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: warning
-          priority: P2
-          component: redis
-          site: all
-        annotations:
-          summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
-            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
-            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
-            {{ .Labels.deployment }}){{ end }}
-          description: >-
-            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
-            causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1906,6 +1908,54 @@ groups:
   - name: redis-sentinel-normal-3
     interval: 15s
     rules:
+      # Thresholds: redis:fails_often_ratio = 0.025.
+      - alert: ServiceFailsOften
+        expr: >-
+          label_replace(
+            max by (namespace, env, environment, team, scope) (
+              min by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"redis|redis_rw",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                and on (namespace, env, environment, team, job, instance, service, scope)
+                  ha_cause_level_info{cause_alert="ServiceFailsOften",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) (
+                (redis:failing_again and present_over_time(redis:failing_again[89s])) > 0.025
+                or ALERTS{alertname="ServiceFailsOften",component="redis"}
+              )
+            ),
+            "master_name", "$1", "scope", "(.+)"
+          )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: warning
+          priority: P2
+          component: redis
+          site: all
+        annotations:
+          summary: >-
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
+            {{ .Labels.deployment }}){{ end }}
+          description: >-
+            Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
+            causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
       - alert: ExporterLabelsRenamed
         expr: >-
           group by (namespace, env, environment, team, job) (
@@ -2558,7 +2608,7 @@ groups:
                 )
             )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2672,7 +2722,7 @@ groups:
                 )
             )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2709,7 +2759,7 @@ groups:
           > on (namespace, env, environment, team, master_name) group_left ()
             max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_lag_objective_bytes)
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2895,22 +2945,31 @@ groups:
       - alert: RedisWeakened
         expr: >-
           (
-            count by (namespace, env, environment, team, service, scope) (redis:new_weakness:fresh)
-            and (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-              ) == 1
+            (
+              count by (namespace, env, environment, team, service, scope) (redis:new_weakness:fresh)
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 1
+              )
             )
+            * on (namespace, env, environment, team, scope) group_left (failed_machine)
+              topk by (namespace, env, environment, team, scope) (
+                1,
+                redis:failed_machine:redis_weakened
+                or on (namespace, env, environment, team, scope)
+                  group by (namespace, env, environment, team, scope) (redis:new_weakness:fresh)
+              )
           )
-          * on (namespace, env, environment, team, scope) group_left (failed_machine)
-            topk by (namespace, env, environment, team, scope) (
-              1,
-              redis:failed_machine:redis_weakened
-              or on (namespace, env, environment, team, scope)
-                group by (namespace, env, environment, team, scope) (redis:new_weakness:fresh)
+          unless on (namespace, env, environment, team, scope) (
+            label_join(
+              ALERTS{alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing",alertstate="firing"},
+              "scope", "", "master_name"
             )
+            unless on (namespace, env, environment, team, scope) ALERTS{alertname="RedisWeakened",alertstate="firing"}
+          )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2974,7 +3033,7 @@ groups:
                 group by (namespace, env, environment, team, master_name) (redis_sentinel_ghost_sentinels)
             )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3045,7 +3104,7 @@ groups:
                 )
             )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3081,7 +3140,7 @@ groups:
           max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_backlog_headroom_seconds)
           < max by (namespace, env, environment, team, master_name) (redis_sentinel_replication_backlog_objective_seconds)
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3114,7 +3173,7 @@ groups:
       - alert: RedisConfigMismatch
         expr: max by (namespace, env, environment, team, master_name, key) (redis_sentinel_config_mismatch) == 1
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3153,7 +3212,7 @@ groups:
             ) - 2
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3180,27 +3239,34 @@ groups:
       - alert: RedisRdbFailing
         expr: >-
           (
-            max by (namespace, env, environment, team, master_name, node) (
-              redis_sentinel_persistence_rdb_ok
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
-            ) == 0
+            (
+              max by (namespace, env, environment, team, master_name, node) (
+                redis_sentinel_persistence_rdb_ok
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              ) == 0
+            )
+            or (
+              max by (namespace, env, environment, team, master_name, node) (
+                (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1)
+                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                  topk by (namespace, env, environment, team, job, instance, node) (
+                    1,
+                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                  )
+              ) == 0
+            )
           )
-          or (
-            max by (namespace, env, environment, team, master_name, node) (
-              (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1)
-              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
-            ) == 0
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisRdbFailing",alertstate="firing"}
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3236,6 +3302,53 @@ groups:
           (
             (
               (
+                (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_node_memory_used_bytes
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  )
+                  / (
+                    max by (namespace, env, environment, team, master_name, node) (
+                      redis_sentinel_node_memory_max_bytes
+                      * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                        topk by (namespace, env, environment, team, job, instance, node) (
+                          1,
+                          group by (namespace, env, environment, team, job, instance, node, master_name) (
+                            redis_sentinel_node_up
+                          )
+                        )
+                    ) > 0
+                  )
+                )
+                > on (namespace, env, environment, team, master_name) group_left ()
+                  max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
+              )
+              unless (
+                (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_node_memory_evicts
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  ) == 1
+                )
+                unless on (namespace, env, environment, team, master_name) (
+                  redis_sentinel_expected_persistence{kind!="none"} == 1
+                )
+              )
+            )
+            or (
+              (
                 max by (namespace, env, environment, team, master_name, node) (
                   redis_sentinel_node_memory_used_bytes
                   * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
@@ -3257,56 +3370,23 @@ groups:
                   ) > 0
                 )
               )
-              > on (namespace, env, environment, team, master_name) group_left ()
-                max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
-            )
-            unless (
-              (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_memory_evicts
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                ) == 1
-              )
-              unless on (namespace, env, environment, team, master_name) (
-                redis_sentinel_expected_persistence{kind!="none"} == 1
+              and on (namespace, env, environment, team, master_name, node) label_replace(
+                label_replace(
+                  ha_cause_info{service="redis",cause="evicted",exported_service=""}
+                  and present_over_time(ha_cause_info[89s]),
+                  "node", "$1", "who", "(.+)"
+                ),
+                "master_name", "$1", "scope", "(.+)"
               )
             )
           )
-          or (
-            (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_node_memory_used_bytes
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
-              )
-              / (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_memory_max_bytes
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                ) > 0
-              )
-            )
-            and on (namespace, env, environment, team, master_name, node) label_replace(
-              label_replace(
-                ha_cause_info{service="redis",cause="evicted",exported_service=""} and present_over_time(ha_cause_info[89s]),
-                "node", "$1", "who", "(.+)"
-              ),
-              "master_name", "$1", "scope", "(.+)"
-            )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisMemoryNearLimit",alertstate="firing"}
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3342,64 +3422,91 @@ groups:
         expr: >-
           (
             (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_node_connected_clients
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
-              )
-              / (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_max_clients
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                ) > 0
-              )
-            )
-            > on (namespace, env, environment, team, master_name) group_left ()
-              max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
-          )
-          or (
-            (
-              max by (namespace, env, environment, team, master_name, node) (
-                redis_sentinel_node_connected_clients
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
-              )
-              / (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_max_clients
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                ) > 0
-              )
-            )
-            and (
-              max by (namespace, env, environment, team, master_name, node) (
-                increase(redis_sentinel_node_rejected_connections_total[3m])
-                * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
-              ) > 0
-            )
-          )
-          or max by (namespace, env, environment, team, deployment, sentinel) (
-            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
               (
-                max by (namespace, env, environment, team, job, instance, sentinel) (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_connected_clients
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                )
+                / (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_node_max_clients
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  ) > 0
+                )
+              )
+              > on (namespace, env, environment, team, master_name) group_left ()
+                max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
+            )
+            or (
+              (
+                max by (namespace, env, environment, team, master_name, node) (
+                  redis_sentinel_node_connected_clients
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                )
+                / (
+                  max by (namespace, env, environment, team, master_name, node) (
+                    redis_sentinel_node_max_clients
+                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                      topk by (namespace, env, environment, team, job, instance, node) (
+                        1,
+                        group by (namespace, env, environment, team, job, instance, node, master_name) (
+                          redis_sentinel_node_up
+                        )
+                      )
+                  ) > 0
+                )
+              )
+              and (
+                max by (namespace, env, environment, team, master_name, node) (
+                  increase(redis_sentinel_node_rejected_connections_total[3m])
+                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                    topk by (namespace, env, environment, team, job, instance, node) (
+                      1,
+                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                    )
+                ) > 0
+              )
+            )
+            or max by (namespace, env, environment, team, deployment, sentinel) (
+              max by (namespace, env, environment, team, deployment, master_name, sentinel) (
+                (
+                  max by (namespace, env, environment, team, job, instance, sentinel) (
+                    redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
+                    and (
+                      (
+                        redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
+                        > on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
+                      )
+                      or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
+                    )
+                  )
+                  * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
+                    group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
+                      last_over_time(redis_sentinel_view_quorum[10m])
+                    )
+                    * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
+                      topk by (namespace, env, environment, team, job, instance, master_name) (
+                        1,
+                        redis_sentinel_deployment_info
+                      )
+                  )
+                )
+                or on (namespace, env, environment, team, job, instance, sentinel) (
                   redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
                   and (
                     (
@@ -3410,32 +3517,16 @@ groups:
                     or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
                   )
                 )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                    last_over_time(redis_sentinel_view_quorum[10m])
-                  )
-                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                    topk by (namespace, env, environment, team, job, instance, master_name) (
-                      1,
-                      redis_sentinel_deployment_info
-                    )
-                )
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) (
-                redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                and (
-                  (
-                    redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                    > on (namespace, env, environment, team, job, instance) group_left ()
-                      max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
-                  )
-                  or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
-                )
               )
             )
           )
+          unless on (namespace, env, environment, team, master_name) (
+            ALERTS{alertname=~"RedisNoMaster|RedisWriteRouteDown|RedisSplitBrain",alertstate="firing"}
+            unless on (namespace, env, environment, team, master_name)
+              ALERTS{alertname="RedisClientsNearLimit",alertstate="firing"}
+          )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3677,7 +3768,7 @@ groups:
             "master_name", "$1", "scope", "(.+)"
           )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

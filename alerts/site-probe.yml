@@ -9,6 +9,422 @@ groups:
   - name: site-probe
     interval: 5s
     rules:
+      # The lowest share counts, because an exporter may have network problems of its own.
+      - record: site:lowest_downtime
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              unless on (namespace, env, environment, team, job, instance, scope) (
+                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                or label_replace(
+                  site_observer_info
+                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                    "target_site", "$1", "holder", "(.+)"
+                  ),
+                  "scope", "all", "", ""
+                )
+              )
+            )
+            or on (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+            )
+          )
+
+      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
+      # site:recent_failure_seconds = 75.
+      - record: site:failing_again
+        expr: >-
+          min by (namespace, env, environment, team, service, scope) (
+            (
+              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+              and present_over_time(ha_downtime_ratio[89s])
+              unless on (namespace, env, environment, team, job, instance, scope) (
+                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                or label_replace(
+                  site_observer_info
+                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                    ha_active{service="site",scope="all",exported_service=""} == 1,
+                    "target_site", "$1", "holder", "(.+)"
+                  ),
+                  "scope", "all", "", ""
+                )
+              )
+            )
+            or on (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+              and present_over_time(ha_downtime_ratio[89s])
+            )
+          )
+          unless on (namespace, env, environment, team, service, scope) (
+            (
+              (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+                unless on (namespace, env, environment, team, job, instance, scope) (
+                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
+                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
+                  or label_replace(
+                    site_observer_info
+                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
+                      ha_active{service="site",scope="all",exported_service=""} == 1,
+                      "target_site", "$1", "holder", "(.+)"
+                    ),
+                    "scope", "all", "", ""
+                  )
+                )
+              )
+              or on (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s])
+              )
+            )
+            unless ha_since_last_failure_seconds{exported_service=""} < 75
+          )
+
+      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
+      # the value is the measured share, which older exporters lack. An exporter inside a site cannot see whether users reach
+      # it. It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
+      # site:recent_failure_seconds = 75.
+      - record: site:single_failures:ratio
+        expr: >-
+          (
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
+                and present_over_time(ha_downtime_ratio[89s]),
+                "target_site", "$1", "scope", "(.+)/public"
+              )
+            )
+            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
+          )
+          and (
+            min by (namespace, env, environment, team, target_site) (
+              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
+            ) > 0.05
+          )
+          unless (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            label_replace(
+              min by (namespace, env, environment, team, scope) (
+                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
+              ) > 75,
+              "target_site", "$1", "scope", "(.+)/public"
+            )
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
+          )
+
+      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - record: site:often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site) (
+            label_replace(
+              max by (namespace, env, environment, team, scope) (
+                min by (namespace, env, environment, team, service, scope) (
+                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                  and present_over_time(ha_downtime_ratio[89s])
+                  and on (namespace, env, environment, team, job, instance, service, scope)
+                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
+                )
+                and on (namespace, env, environment, team, scope) (
+                  (
+                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                    and (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                      and (
+                        (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0
+                        )
+                        unless (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                  or (
+                    label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1", "target_site", "(.+)"
+                    )
+                    or label_replace(
+                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
+                      "scope", "$1/public", "target_site", "(.+)"
+                    )
+                  )
+                  or (
+                    (
+                      label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1", "target_site", "(.+)"
+                      )
+                      or label_replace(
+                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
+                        "scope", "$1/public", "target_site", "(.+)"
+                      )
+                    )
+                    and on (namespace, env, environment, team, scope) (
+                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                      and (
+                        (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_downtime_ratio{service=~"site.*",exported_service=""}
+                          ) > 0
+                        )
+                        unless (
+                          max by (namespace, env, environment, team, service, scope) (
+                            ha_recent_outages{service=~"site.*",exported_service=""}
+                          ) <= 0
+                        )
+                      )
+                    )
+                  )
+                )
+              ),
+              "target_site", "$1", "scope", "(.+?)(/public)?"
+            )
+          )
+
+      - alert: SiteRequestsFail
+        expr: >-
+          (
+            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
+            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SitesDown|SiteOftenDown|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname=~"SiteDown|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site)
+              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
+          )
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
+            served{{ with printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
+            that was reached.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - alert: SiteOftenDown
+        expr: >-
+          max by (namespace, env, environment, team, scope) (
+            min by (namespace, env, environment, team, service, scope) (
+              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
+              and on (namespace, env, environment, team, job, instance, service, scope)
+                ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) (
+              (
+                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                and (
+                  (
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_downtime_ratio{service=~"site.*",exported_service=""}
+                    ) > 0
+                  )
+                  unless (
+                    max by (namespace, env, environment, team, service, scope) (
+                      ha_recent_outages{service=~"site.*",exported_service=""}
+                    ) <= 0
+                  )
+                )
+              )
+              or ALERTS{alertname="SiteOftenDown",component="site"}
+            )
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
+          )
+        keep_firing_for: 2m
+        labels:
+          severity: critical
+          priority: P0
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            The public name: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
+            .Labels.is }}{{ end }}
+          description: >-
+            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
+            page lists them, with their causes where they are known.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      - record: site:check_often_down:ratio
+        expr: >-
+          max by (namespace, env, environment, team, target_site, check) (
+            label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, scope) (
+                  min by (namespace, env, environment, team, service, scope) (
+                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
+                    and present_over_time(ha_downtime_ratio[89s])
+                    and on (namespace, env, environment, team, job, instance, service, scope)
+                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
+                  )
+                  and on (namespace, env, environment, team, scope) (
+                    (
+                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
+                      and (
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
+                        )
+                      )
+                    )
+                    or
+                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
+                    or (
+                      label_join(
+                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
+                        "scope", "/", "target_site", "check"
+                      )
+                      and on (namespace, env, environment, team, scope) (
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
+                        and (
+                          (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_downtime_ratio{service=~"site.*",exported_service=""}
+                            ) > 0
+                          )
+                          unless (
+                            max by (namespace, env, environment, team, service, scope) (
+                              ha_recent_outages{service=~"site.*",exported_service=""}
+                            ) <= 0
+                          )
+                        )
+                      )
+                    )
+                  )
+                ),
+                "target_site", "$1", "scope", "([^/]+)/(.+)"
+              ),
+              "check", "$2", "scope", "([^/]+)/(.+)"
+            )
+          )
+
+      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      - alert: SiteCheckDown
+        expr: >-
+          (
+            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
+            or (
+              (
+                max by (namespace, env, environment, team, target_site, check) (
+                  site_check_up and present_over_time(site_check_up[89s])
+                ) == 0
+              )
+              and on (namespace, env, environment, team, target_site, check) site_check_pages
+            )
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (
+              max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+              )
+              or max by (namespace, env, environment, team, target_site) (
+                label_join(
+                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                  "target_site", "", "scope"
+                )
+              )
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+          )
+        for: 2m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
+            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
+            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
+            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
+            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
+          description: >-
+            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
+            and look at its last change.
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+  - name: site-probe-2
+    interval: 5s
+    rules:
       # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - record: site:up:fresh
         expr: >-
@@ -235,7 +651,7 @@ groups:
               )
             )
           )
-        keep_firing_for: 2m
+        keep_firing_for: 3m
         labels:
           severity: none
           priority: none
@@ -283,38 +699,45 @@ groups:
           )
 
       # A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
-      # that responds with errors meanwhile has no page of its own, until its own RTO has passed. The shortest outage that an
-      # exporter reports. Older exporters report only its start, by their own clock. Thresholds: site:database_margin_seconds
-      # = 30.
+      # that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it have one while
+      # its database or Redis pages, because it recovers only after them. The shortest outage that an exporter reports. Older
+      # exporters report only its start, by their own clock. Thresholds: site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                (
-                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds[89s])
-                )
-                or (
-                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                  - (
-                    ha_open_outage_start_timestamp_seconds{exported_service=""}
-                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+            (
+              min by (namespace, env, environment, team, target_site) (
+                label_replace(
+                  (
+                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
-                ),
-                "target_site", "$1", "scope", "(.+)"
+                  or (
+                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                    - (
+                      ha_open_outage_start_timestamp_seconds{exported_service=""}
+                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                    )
+                  ),
+                  "target_site", "$1", "scope", "(.+)"
+                )
+              )
+              < on (namespace, env, environment, team) group_left ()
+                max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+            )
+            and on (namespace, env, environment, team) (
+              last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
+              < on (namespace, env, environment, team, scope) group_left () (
+                max by (namespace, env, environment, team, scope) (
+                  ha_rto_objective_seconds{service="postgres",exported_service=""}
+                ) + 30
               )
             )
-            < on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
           )
-          and on (namespace, env, environment, team) (
-            last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[150s])
-            < on (namespace, env, environment, team, scope) group_left () (
-              max by (namespace, env, environment, team, scope) (
-                ha_rto_objective_seconds{service="postgres",exported_service=""}
-              ) + 30
-            )
+          or (
+            group by (namespace, env, environment, team, target_site) (site_info)
+            and on (namespace, env, environment, team)
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
           )
 
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over. A
@@ -574,7 +997,7 @@ groups:
             or ALERTS{alertname="SitesDown"}
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -653,12 +1076,16 @@ groups:
           site: all
         annotations:
           summary: >-
-            No client reaches the public service.{{ with printf
-            "site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query }} Users are sent to {{ first . | label "target_site" }}, which is
-            down{{ with printf "ha_cause_info{service='site',scope=%q,who!=''} unless on (job, instance, scope)
-            ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails'}" (first . | label
-            "target_site") | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ range printf "group by (who, is)
+            No client reaches the public service.{{ range printf "topk(1,
+            site:active_down:fresh{namespace=%q,env=%q,environment=%q,team=%q})" $labels.namespace $labels.env
+            $labels.environment $labels.team | query }} Users are sent to {{ .Labels.target_site }}, which is down{{ with
+            printf
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            unless on (job, instance, scope)
+            ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
+            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ range printf
+            "group by (who, is)
             (ha_cause_info{service='site',scope='all',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }} {{ .Labels.who }}:
             {{ .Labels.is }}.{{ end }}{{ end }}
@@ -721,7 +1148,7 @@ groups:
             )
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -789,7 +1216,7 @@ groups:
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
           )
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -809,492 +1236,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverOverdue.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-  - name: site-probe-2
-    interval: 5s
-    rules:
-      # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
-      # site:recent_failure_seconds = 75.
-      - record: site:failing_again
-        expr: >-
-          min by (namespace, env, environment, team, service, scope) (
-            (
-              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and present_over_time(ha_downtime_ratio[89s])
-              unless on (namespace, env, environment, team, job, instance, scope) (
-                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                or label_replace(
-                  site_observer_info
-                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                    "target_site", "$1", "holder", "(.+)"
-                  ),
-                  "scope", "all", "", ""
-                )
-              )
-            )
-            or on (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-              and present_over_time(ha_downtime_ratio[89s])
-            )
-          )
-          unless on (namespace, env, environment, team, service, scope) (
-            (
-              (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-                unless on (namespace, env, environment, team, job, instance, scope) (
-                  label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                  or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                  or label_replace(
-                    site_observer_info
-                    and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                      ha_active{service="site",scope="all",exported_service=""} == 1,
-                      "target_site", "$1", "holder", "(.+)"
-                    ),
-                    "scope", "all", "", ""
-                  )
-                )
-              )
-              or on (namespace, env, environment, team, service, scope) (
-                ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s])
-              )
-            )
-            unless ha_since_last_failure_seconds{exported_service=""} < 75
-          )
-
-      # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share, which older exporters lack. An exporter inside a site cannot see whether users reach
-      # it. It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
-      # site:recent_failure_seconds = 75.
-      - record: site:single_failures:ratio
-        expr: >-
-          (
-            min by (namespace, env, environment, team, target_site) (
-              label_replace(
-                ha_downtime_ratio{service="site_check",scope=~".+/public",exported_service=""}
-                and present_over_time(ha_downtime_ratio[89s]),
-                "target_site", "$1", "scope", "(.+)/public"
-              )
-            )
-            or min by (namespace, env, environment, team, target_site) (site_failure_low_ratio)
-          )
-          and (
-            min by (namespace, env, environment, team, target_site) (
-              site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
-            ) > 0.05
-          )
-          unless (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            label_replace(
-              min by (namespace, env, environment, team, scope) (
-                ha_since_last_failure_seconds{service="site_check",scope=~".+/public",exported_service=""}
-              ) > 75,
-              "target_site", "$1", "scope", "(.+)/public"
-            )
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
-          )
-
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:often_down_ratio
-      # = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - record: site:often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site) (
-            label_replace(
-              max by (namespace, env, environment, team, scope) (
-                min by (namespace, env, environment, team, service, scope) (
-                  ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                  and present_over_time(ha_downtime_ratio[89s])
-                  and on (namespace, env, environment, team, job, instance, service, scope)
-                    ha_cause_level_info{cause_alert="SiteRequestsFail",exported_service=""}
-                )
-                and on (namespace, env, environment, team, scope) (
-                  (
-                    (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                    and (
-                      (
-                        min by (namespace, env, environment, team, service, scope) (
-                          (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and present_over_time(ha_downtime_ratio[89s])
-                            unless on (namespace, env, environment, team, job, instance, scope) (
-                              label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                              or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                              or label_replace(
-                                site_observer_info
-                                and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                  ha_active{service="site",scope="all",exported_service=""} == 1,
-                                  "target_site", "$1", "holder", "(.+)"
-                                ),
-                                "scope", "all", "", ""
-                              )
-                            )
-                          )
-                          or on (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and present_over_time(ha_downtime_ratio[89s])
-                          )
-                        ) > 0.12
-                      )
-                      and (
-                        (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0
-                        )
-                        unless (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
-                      )
-                    )
-                  )
-                  or (
-                    label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1", "target_site", "(.+)"
-                    )
-                    or label_replace(
-                      ALERTS{alertname="SiteRequestsFail",alertstate="firing"},
-                      "scope", "$1/public", "target_site", "(.+)"
-                    )
-                  )
-                  or (
-                    (
-                      label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1", "target_site", "(.+)"
-                      )
-                      or label_replace(
-                        ALERTS{alertname="SiteRequestsFail",alertstate="pending"},
-                        "scope", "$1/public", "target_site", "(.+)"
-                      )
-                    )
-                    and on (namespace, env, environment, team, scope) (
-                      (
-                        min by (namespace, env, environment, team, service, scope) (
-                          (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and present_over_time(ha_downtime_ratio[89s])
-                            unless on (namespace, env, environment, team, job, instance, scope) (
-                              label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                              or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                              or label_replace(
-                                site_observer_info
-                                and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                  ha_active{service="site",scope="all",exported_service=""} == 1,
-                                  "target_site", "$1", "holder", "(.+)"
-                                ),
-                                "scope", "all", "", ""
-                              )
-                            )
-                          )
-                          or on (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            and present_over_time(ha_downtime_ratio[89s])
-                          )
-                        ) > 0.12
-                      )
-                      and (
-                        (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0
-                        )
-                        unless (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
-                      )
-                    )
-                  )
-                )
-              ),
-              "target_site", "$1", "scope", "(.+?)(/public)?"
-            )
-          )
-
-      - alert: SiteRequestsFail
-        expr: >-
-          (
-            (site:single_failures:ratio and present_over_time(site:single_failures:ratio[89s]))
-            or (site:often_down:ratio and present_over_time(site:often_down:ratio[89s]))
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SitesDown|SiteOftenDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteDown|SiteStandbyNotReady|SiteAddressDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteRequestsFail",alertstate="firing"}
-          )
-        for: 1m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: {{ $value | humanizePercentage }} of the recent requests have failed, and others were
-            served{{ with printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
-            that was reached.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - alert: SiteOftenDown
-        expr: >-
-          max by (namespace, env, environment, team, scope) (
-            min by (namespace, env, environment, team, service, scope) (
-              ha_downtime_ratio{service=~"site|site_path",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
-              and on (namespace, env, environment, team, job, instance, service, scope)
-                ha_cause_level_info{cause_alert="SiteOftenDown",exported_service=""}
-            )
-            and on (namespace, env, environment, team, scope) (
-              (
-                (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                and (
-                  (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_downtime_ratio{service=~"site.*",exported_service=""}
-                    ) > 0
-                  )
-                  unless (
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_recent_outages{service=~"site.*",exported_service=""}
-                    ) <= 0
-                  )
-                )
-              )
-              or ALERTS{alertname="SiteOftenDown",component="site"}
-            )
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteOftenDown",alertstate="firing"}
-          )
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P0
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            The public name: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
-            (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
-          description: >-
-            Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:often_down_ratio
-      # = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
-      - record: site:check_often_down:ratio
-        expr: >-
-          max by (namespace, env, environment, team, target_site, check) (
-            label_replace(
-              label_replace(
-                max by (namespace, env, environment, team, scope) (
-                  min by (namespace, env, environment, team, service, scope) (
-                    ha_downtime_ratio{service=~"site|site_path|site_check",exported_service=""}
-                    and present_over_time(ha_downtime_ratio[89s])
-                    and on (namespace, env, environment, team, job, instance, service, scope)
-                      ha_cause_level_info{cause_alert="SiteCheckDown",exported_service=""}
-                  )
-                  and on (namespace, env, environment, team, scope) (
-                    (
-                      (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                      and (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                              unless on (namespace, env, environment, team, job, instance, scope) (
-                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                or label_replace(
-                                  site_observer_info
-                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                                    "target_site", "$1", "holder", "(.+)"
-                                  ),
-                                  "scope", "all", "", ""
-                                )
-                              )
-                            )
-                            or on (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                            )
-                          ) > 0.12
-                        )
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
-                    )
-                    or
-                      label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
-                    or (
-                      label_join(
-                        ALERTS{alertname="SiteCheckDown",alertstate="pending"},
-                        "scope", "/", "target_site", "check"
-                      )
-                      and on (namespace, env, environment, team, scope) (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                              unless on (namespace, env, environment, team, job, instance, scope) (
-                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                or label_replace(
-                                  site_observer_info
-                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                                    "target_site", "$1", "holder", "(.+)"
-                                  ),
-                                  "scope", "all", "", ""
-                                )
-                              )
-                            )
-                            or on (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                            )
-                          ) > 0.12
-                        )
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
-                    )
-                  )
-                ),
-                "target_site", "$1", "scope", "([^/]+)/(.+)"
-              ),
-              "check", "$2", "scope", "([^/]+)/(.+)"
-            )
-          )
-
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - alert: SiteCheckDown
-        expr: >-
-          (
-            (site:check_often_down:ratio and present_over_time(site:check_often_down:ratio[89s]))
-            or (
-              (
-                max by (namespace, env, environment, team, target_site, check) (
-                  site_check_up and present_over_time(site_check_up[89s])
-                ) == 0
-              )
-              and on (namespace, env, environment, team, target_site, check) site_check_pages
-            )
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
-          )
-        for: 2m
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ if ne $labels.target_site "none" }}{{ $labels.target_site }}: {{ end }}{{ $labels.check }} fails{{ if gt
-            $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}{{ with printf
-            "site_check_cause_info{target_site=%q,check=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.target_site
-            $labels.check $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ first . | label "is"
-            }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
-          description: >-
-            A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
-            and look at its last change.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1486,7 +1427,7 @@ groups:
             ) == 0
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1509,8 +1450,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
-      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
+      # site:repeated_outages = 0.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -1525,30 +1466,7 @@ groups:
                 (
                   (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                   and (
-                    (
-                      min by (namespace, env, environment, team, service, scope) (
-                        (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                          unless on (namespace, env, environment, team, job, instance, scope) (
-                            label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                            or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                            or label_replace(
-                              site_observer_info
-                              and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                ha_active{service="site",scope="all",exported_service=""} == 1,
-                                "target_site", "$1", "holder", "(.+)"
-                              ),
-                              "scope", "all", "", ""
-                            )
-                          )
-                        )
-                        or on (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          and present_over_time(ha_downtime_ratio[89s])
-                        )
-                      ) > 0.05
-                    )
+                    (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                     and (
                       (
                         max by (namespace, env, environment, team, service, scope) (
@@ -1570,7 +1488,7 @@ groups:
             "target_site", "$1", "scope", "(.+)"
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail",alertstate="firing"}
+            ALERTS{alertname=~"SiteDown|SitesDown|SiteUnreachable|SiteOftenDown|SiteRequestsFail|PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="ServiceFailsOften",alertstate="firing"}
           )
           unless on (namespace, env, environment, team, scope) (
@@ -1648,7 +1566,7 @@ groups:
             "scope", "none", "", ""
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1727,7 +1645,7 @@ groups:
           )
           unless site:exporters_out_of_reach
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1
@@ -1989,7 +1907,7 @@ groups:
             ) == 1
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2007,10 +1925,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
-      # The lowest share counts, because an exporter may have network problems of its own. An exporter inside a site cannot
-      # see whether users reach it. It counts only while no exporter outside has a result. Thresholds: site:fails_often_ratio
-      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them. An
+      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
+      # site:repeated_outages = 0.
       - alert: SiteDependencyDown
         expr: >-
           (
@@ -2029,30 +1947,7 @@ groups:
                         (
                           (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                           and (
-                            (
-                              min by (namespace, env, environment, team, service, scope) (
-                                (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                  unless on (namespace, env, environment, team, job, instance, scope) (
-                                    label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                    or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                    or label_replace(
-                                      site_observer_info
-                                      and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                        ha_active{service="site",scope="all",exported_service=""} == 1,
-                                        "target_site", "$1", "holder", "(.+)"
-                                      ),
-                                      "scope", "all", "", ""
-                                    )
-                                  )
-                                )
-                                or on (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                )
-                              ) > 0.05
-                            )
+                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             and (
                               (
                                 max by (namespace, env, environment, team, service, scope) (
@@ -2077,30 +1972,7 @@ groups:
                             "scope", "/", "target_site", "check"
                           )
                           and on (namespace, env, environment, team, scope) (
-                            (
-                              min by (namespace, env, environment, team, service, scope) (
-                                (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                  unless on (namespace, env, environment, team, job, instance, scope) (
-                                    label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                    or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                    or label_replace(
-                                      site_observer_info
-                                      and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                        ha_active{service="site",scope="all",exported_service=""} == 1,
-                                        "target_site", "$1", "holder", "(.+)"
-                                      ),
-                                      "scope", "all", "", ""
-                                    )
-                                  )
-                                )
-                                or on (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  and present_over_time(ha_downtime_ratio[89s])
-                                )
-                              ) > 0.05
-                            )
+                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             and (
                               (
                                 max by (namespace, env, environment, team, service, scope) (
@@ -2168,7 +2040,7 @@ groups:
               ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2191,10 +2063,9 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The thresholds for outages do not hold back single failures between successes. The exporter reports no share below a
-      # twentieth, so the last part serves a threshold that is lower. The lowest share counts, because an exporter may have
-      # network problems of its own. An exporter inside a site cannot see whether users reach it. It counts only while no
-      # exporter outside has a result. Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05,
-      # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # twentieth, so the last part serves a threshold that is lower. An exporter inside a site cannot see whether users
+      # reach it. It counts only while no exporter outside has a result. Thresholds: site:fails_often_ratio = 0.025,
+      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - alert: SiteCheckFailsOften
         expr: >-
           (
@@ -2214,30 +2085,7 @@ groups:
                           (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                           and (
                             (
-                              (
-                                min by (namespace, env, environment, team, service, scope) (
-                                  (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and present_over_time(ha_downtime_ratio[89s])
-                                    unless on (namespace, env, environment, team, job, instance, scope) (
-                                      label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                      or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                      or label_replace(
-                                        site_observer_info
-                                        and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                          ha_active{service="site",scope="all",exported_service=""} == 1,
-                                          "target_site", "$1", "holder", "(.+)"
-                                        ),
-                                        "scope", "all", "", ""
-                                      )
-                                    )
-                                  )
-                                  or on (namespace, env, environment, team, service, scope) (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and present_over_time(ha_downtime_ratio[89s])
-                                  )
-                                ) > 0.05
-                              )
+                              (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                               and (
                                 (
                                   max by (namespace, env, environment, team, service, scope) (
@@ -2270,30 +2118,7 @@ groups:
                           )
                           and on (namespace, env, environment, team, scope) (
                             (
-                              (
-                                min by (namespace, env, environment, team, service, scope) (
-                                  (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and present_over_time(ha_downtime_ratio[89s])
-                                    unless on (namespace, env, environment, team, job, instance, scope) (
-                                      label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                      or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                      or label_replace(
-                                        site_observer_info
-                                        and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                          ha_active{service="site",scope="all",exported_service=""} == 1,
-                                          "target_site", "$1", "holder", "(.+)"
-                                        ),
-                                        "scope", "all", "", ""
-                                      )
-                                    )
-                                  )
-                                  or on (namespace, env, environment, team, service, scope) (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                    and present_over_time(ha_downtime_ratio[89s])
-                                  )
-                                ) > 0.05
-                              )
+                              (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                               and (
                                 (
                                   max by (namespace, env, environment, team, service, scope) (
@@ -2382,7 +2207,7 @@ groups:
               ALERTS{alertname="SiteCheckFailsOften",alertstate="firing"}
           )
         for: 2m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2405,8 +2230,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # The lowest share counts, because an exporter may have network problems of its own. Thresholds: site:fails_often_ratio
-      # = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
+      # site:repeated_outages = 0.
       - alert: SiteVpnDown
         expr: >-
           (
@@ -2423,30 +2248,7 @@ groups:
                     (
                       (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                       and (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                              unless on (namespace, env, environment, team, job, instance, scope) (
-                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                or label_replace(
-                                  site_observer_info
-                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                                    "target_site", "$1", "holder", "(.+)"
-                                  ),
-                                  "scope", "all", "", ""
-                                )
-                              )
-                            )
-                            or on (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                            )
-                          ) > 0.05
-                        )
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                         and (
                           (
                             max by (namespace, env, environment, team, service, scope) (
@@ -2471,30 +2273,7 @@ groups:
                         "scope", "tunnel to $1", "peer", "(.+)"
                       )
                       and on (namespace, env, environment, team, scope) (
-                        (
-                          min by (namespace, env, environment, team, service, scope) (
-                            (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                              unless on (namespace, env, environment, team, job, instance, scope) (
-                                label_replace(site_observer_info, "scope", "$1", "target_site", "(.+)")
-                                or label_replace(site_observer_info, "scope", "$1/public", "target_site", "(.+)")
-                                or label_replace(
-                                  site_observer_info
-                                  and on (namespace, env, environment, team, job, instance, target_site) label_replace(
-                                    ha_active{service="site",scope="all",exported_service=""} == 1,
-                                    "target_site", "$1", "holder", "(.+)"
-                                  ),
-                                  "scope", "all", "", ""
-                                )
-                              )
-                            )
-                            or on (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                              and present_over_time(ha_downtime_ratio[89s])
-                            )
-                          ) > 0.05
-                        )
+                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                         and (
                           (
                             max by (namespace, env, environment, team, service, scope) (
@@ -2521,7 +2300,7 @@ groups:
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
           )
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2549,7 +2328,7 @@ groups:
           max by (namespace, env, environment, team, job, instance) (sentinel_exporter_config_last_reload_successful) == 0
           and on (namespace, env, environment, team, job, instance) site_down_objective_seconds
         for: 1m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2628,7 +2407,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2701,7 +2480,7 @@ groups:
             ) == 0
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2748,7 +2527,7 @@ groups:
             unless on (namespace, env, environment, team, target_site) site_certificate_warning_timestamp_seconds
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2798,7 +2577,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2820,7 +2599,7 @@ groups:
         expr: >-
           max by (namespace, env, environment, team, anchor) (site_anchor_up and present_over_time(site_anchor_up[89s])) == 0
         for: 1h
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2849,7 +2628,7 @@ groups:
             site_check_failure_info{check="provider"} unless on (namespace, env, environment, team) site_info{role="standby"}
           )
         for: 1h
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2878,7 +2657,7 @@ groups:
             site_wireguard_source_up and present_over_time(site_wireguard_source_up[89s])
           ) == 0
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -2923,7 +2702,7 @@ groups:
             )
           )
         for: 5m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2
@@ -3057,7 +2836,7 @@ groups:
             "target_site", "$1", "scope", "(.+)"
           )
         for: 10m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

@@ -61,7 +61,7 @@ groups:
             )
           ) > 1
         for: 90s
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P0
@@ -130,7 +130,7 @@ groups:
               <= max by (series_key) (global:newest_sample_timestamp_seconds offset 2m)
             )
           )
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: critical
           priority: P1

@@ -52,7 +52,7 @@ RULES: list[Rule] = [
             )"""),
     record("global:working_leader:fresh", "global:working_leader"),
     alert(
-        "SitesDisagreeOnLeader", P0, for_="90s",
+        "SitesDisagreeOnLeader", P0, for_="90s", keep="1m",
         when="exporters on different sites have seen different leaders for 90 s",
         expr="count by (service, scope) (global:working_leader) > 1",
         summary="""

@@ -13,6 +13,8 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "backup_retention_objective_seconds or backup_drill_age_objective_seconds"
+# A place is listed and filled again only some minutes after its site has returned.
+OUT_OF_REACH = {"SiteLost|SiteLinkDown": "target_site"}
 IF_ARCHIVE_IS_EMPTY = """{{ if printf "backup:wal_archive_state{backup='%s',place='%s',state='not_found'} == 1"
     $labels.backup $labels.place | query }}"""
 
@@ -130,7 +132,7 @@ RULES: list[Rule] = [
         description="""
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by={"PostgresNoLeader|PostgresPromoteByHand": ""}),
 
     alert(
         "BackupCopiesLate", P2, for_="5m", site=TARGET_SITE,
@@ -143,7 +145,7 @@ RULES: list[Rule] = [
         description="""
             Backups have not been copied for longer than max_lag, or the copy has another size. If the original is lost,
             no backup of that time is left.""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by=OUT_OF_REACH),
 
     alert(
         "BackupUnreadable", P2, for_="15m",
@@ -198,7 +200,7 @@ RULES: list[Rule] = [
         description=IF_ARCHIVE_IS_EMPTY + """No recovery can go beyond a base backup. The primary does not archive, or
             writes to another place than the exporter reads. Check pg_stat_archiver.{{ else
             }}It is unknown which backups exist there. They may be intact.{{ end }}""",
-        dashboard=HEALTH),
+        dashboard=HEALTH, covered_by=OUT_OF_REACH),
 
     alert(
         "BackupDiskRoom", P2, for_="15m", site=TARGET_SITE,

@@ -327,8 +327,10 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                 {too_long % " offset 90s"}""")]
 
 
-def weakened(begin: str, prefix: str, service: str, scope: str) -> list[Rule]:
-    """A single failure would take the service down, and would not have before. scope: how its other alerts call it."""
+def weakened(begin: str, prefix: str, service: str, scope: str, failed_parts: str) -> list[Rule]:
+    """A single failure would take the service down, and would not have before.
+
+    scope: how its other alerts call it. failed_parts: the alerts that explain the weakness."""
     what = "service, scope, by, gone"
 
     def with_holder(forecasts: str) -> str:
@@ -381,7 +383,7 @@ def weakened(begin: str, prefix: str, service: str, scope: str) -> list[Rule]:
             description="""
                 The service is up. But if one of these parts failed now, it would be down or need a manual failover.
                 That is new, or a successor differs from the active server. The status page shows the reason.""",
-            dashboard=FAILOVER, of="scope")]
+            dashboard=FAILOVER, of="scope", covered_by={failed_parts: scope})]
 
 
 def rto_missed(prefix: str) -> str:

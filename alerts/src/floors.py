@@ -4,12 +4,9 @@
 - What is often down is down.
 """
 from common import declared
-from rule import FAILOVER, OVERVIEW, P2, Alert, Rule, RuleFile, alert, define, record, threshold
+from inhibitions import EVENTS
+from rule import FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Rule, RuleFile, alert, define, record, threshold
 
-# groups.py replaces it with the names of the alerts that the settings leave out or change.
-TUNED_ALERTS = "TUNED_ALERTS"
-# They report what is over, so they explain no present fault.
-EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"
 LOST_SITE_OR_LINK = "SiteDown|SitesDown|SiteLost|SiteLinkDown"
 
 

@@ -5,11 +5,10 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from floors import TUNED_ALERTS
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from pruning import without_site_probe
 from rewrite import WAS_RENAMED, Rewriter
-from rule import P0, P1, SEVERITIES, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
+from rule import P0, P1, SEVERITIES, TUNED_ALERTS, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
 from schedule import MOST_RULES, NORMAL_INTERVAL, SLOW_INTERVAL, TICKET_INTERVAL, Part, parts_of, seconds
 from settings import EXPORTERS, LINKS, Settings
 
@@ -33,9 +32,10 @@ def _source_of(alert: Alert) -> str:
     """An alert that already fires continues, so that it is not reported as resolved while its fault lasts."""
     source = alert.expr
     for causes, same in alert.covered_by.items():
-        source = f"""({source}) unless on ({same}) (
-            ALERTS{{alertname{"=~" if "|" in causes else "="}"{causes}",alertstate="firing"}}
-            unless on ({same}) ALERTS{{alertname="{alert.name}",alertstate="firing"}})"""
+        firing = f'ALERTS{{alertname{"=~" if "|" in causes else "="}"{causes}",alertstate="firing"}}'
+        if alert.labels.get(same) == "{{ $labels.scope }}":  # The expression has this label under its shared name.
+            firing, same = f'label_join({firing}, "scope", "", "{same}")', "scope"
+        source = f'({source}) unless on ({same}) ({firing} unless on ({same}) ALERTS{{alertname="{alert.name}",alertstate="firing"}})'
     return source
 
 

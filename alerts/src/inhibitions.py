@@ -1,12 +1,18 @@
-"""Alertmanager's inhibit rules: the alert that names the cause holds back the alerts on its consequences."""
+"""Alertmanager's inhibit rules: the alert that names the cause holds back the alerts on its consequences.
+
+Alertmanager sends a consequence as soon as the alert on its cause has ended, even if only keep_firing_for still holds it. So each
+consequence either ends first, or does not begin meanwhile (`covered_by`). tests/alerts/inhibitions_test checks that for every pair.
+"""
 import json
 import re
 import textwrap
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from output import comment, kubernetes_head
 from promql import Matcher, parse_matchers
+from rule import P1, P2, USUAL_KEEP, Alert, Rule
 from settings import Settings, accepts
 
 
@@ -17,8 +23,16 @@ class Inhibition(NamedTuple):
     why: str = ""
 
 
-SERVICE_DOWN = ("PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster"
-                "|RedisWriteRouteDown")
+POSTGRES_DOWN = "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly"
+REDIS_DOWN = "RedisNoMaster|RedisWriteRouteDown"
+SERVICE_DOWN = f"{POSTGRES_DOWN}|{REDIS_DOWN}"
+DATABASE_FAILS = f"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"
+POSTGRES_PARTS = "PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"
+REDIS_PARTS = "RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"
+# They report what is over, so they explain no present fault, and are meant to arrive after it.
+EVENTS = ".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"
+# This is the shortest time that bridges a failed scrape at one scrape a minute.
+CONSEQUENCE_KEEP = "1m"
 # A target always names the suite's alerts, because an installation may use the labels `priority` and `component`, too.
 # A pattern for the name is narrowed by the component, because the installation may have similar names.
 OURS = 'component=~"postgres|redis|dns|backup|site"'
@@ -57,7 +71,7 @@ INHIBITIONS = [
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"SiteDown|SitesDown", answers="yes"', (),
                "A site that responds with errors lacks its database or Redis."),
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"(Site|MonthBudget).+", priority=~"P1|P2", ' + OURS),
-    Inhibition(f'alertname=~"{SERVICE_DOWN}|PostgresOftenDown|RedisOftenDown"', 'alertname=~"SiteOftenDown|SiteRequestsFail"', (),
+    Inhibition(f'alertname=~"{DATABASE_FAILS}"', 'alertname=~"SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"', (),
                "A site fails whenever its database or Redis does."),
     Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
     Inhibition('alertname="SiteOftenDown"', 'alertname="SiteRequestsFail"'),
@@ -77,24 +91,51 @@ INHIBITIONS = [
     Inhibition('alertname="PostgresMemberDiverged"',
                'alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|PostgresStandbyMissing"', ("pg_cluster", "site"),
                "A diverged member no longer counts as a standby."),
-    Inhibition('alertname=~"PostgresNoFailoverCandidate|PostgresStandbyMissing|PostgresSiteWithoutStandby|PostgresDcs.+"',
+    Inhibition(f'alertname=~"{POSTGRES_PARTS}"',
                'alertname="PostgresWeakened"', ("pg_cluster",), "The alert on a failed part already explains the lost redundancy."),
-    Inhibition('alertname=~"RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"', 'alertname="RedisWeakened"',
-               ("master_name",)),
+    Inhibition(f'alertname=~"{REDIS_PARTS}"', 'alertname="RedisWeakened"', ("master_name",)),
     Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="PostgresReplicationLag"', ("pg_cluster", "site"),
                "A standby is missing or lags."),
     Inhibition('alertname=~"PostgresSiteWithoutStandby|PostgresReplicationLag"', 'alertname="PostgresRpoAtRisk"',
                ("pg_cluster", "site")),
     Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="SiteStandbyNotReady"', ("site",)),
     Inhibition('alertname="PostgresSiteWithoutStandby"', 'alertname="PostgresDcsWithoutQuorum"', ("pg_cluster", "site")),
+    Inhibition('alertname=~"PostgresSplitBrain|RedisSplitBrain"', 'alertname="SitesDisagreeOnLeader"', ("service", "scope"),
+               "An exporter has already proved what the sites' disagreement suggests."),
+    Inhibition('alertname="RedisSentinelsDisagree"', 'alertname="RedisFailoverNotPossible"', ("master_name",),
+               "Sentinels that disagree cannot fail over."),
 ]
+
+
+def fixed_labels(alert: Alert, component: str) -> dict[str, str]:
+    return {"alertname": alert.name, "priority": alert.priority, "component": component}
+
+
+def may_match(matchers: str, labels: dict[str, str]) -> bool:
+    """Any label that is not given may have any value."""
+    return all(accepts(one, labels[one.label]) for one in parse_matchers(matchers) if one.label in labels)
+
+
+def may_hold_back(inhibition: Inhibition, alert: Alert, component: str) -> bool:
+    labels = fixed_labels(alert, component)
+    lacks_site = "site" in inhibition.equal and alert.site == "all"
+    is_for_one_database = component in ("postgres", "redis") and not {"pg_cluster", "master_name"}.isdisjoint(inhibition.equal)
+    lacks_database = is_for_one_database and not alert.of
+    return may_match(inhibition.target, labels) and not (may_match(inhibition.source, labels) or lacks_site or lacks_database)
+
+
+def ending_before_its_cause(rule: Rule, component: str) -> Rule:
+    """An alert on an outage keeps its time, because it holds back others in turn."""
+    if not isinstance(rule, Alert) or rule.keep != USUAL_KEEP or rule.priority not in (P1, P2):
+        return rule
+    if re.fullmatch(f"{EVENTS}|.+OftenDown", rule.name):
+        return rule
+    return replace(rule, keep=CONSEQUENCE_KEEP) if any(may_hold_back(one, rule, component) for one in INHIBITIONS) else rule
 
 
 def _narrowed(text: str, alerts: Sequence[dict[str, str]]) -> list[Matcher]:
     """The matchers without the names that none of these alerts has. It is empty if they match no alert."""
-    matchers = list(parse_matchers(text))
-    names = [alert["alertname"] for alert in alerts
-             if all(accepts(one, alert[one.label]) for one in matchers if one.label in alert)]
+    names = [alert["alertname"] for alert in alerts if may_match(text, alert)]
 
     def narrowed(matcher: Matcher) -> Matcher:
         if (matcher.label, matcher.operator) != ("alertname", "=~"):
@@ -104,7 +145,7 @@ def _narrowed(text: str, alerts: Sequence[dict[str, str]]) -> list[Matcher]:
         used = "|".join(choice for choice in choices.split("|") if any(re.fullmatch(choice + rest, name) for name in names))
         return matcher._replace(value=f'"({used}){rest}"' if grouped else f'"{used}"')
 
-    return [narrowed(one) for one in matchers] if names else []
+    return [narrowed(one) for one in parse_matchers(text)] if names else []
 
 
 def _chosen(settings: Settings, alerts: Sequence[dict[str, str]]) -> Iterator[tuple[str, list[Matcher], list[Matcher], str]]:

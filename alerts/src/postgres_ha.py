@@ -4,6 +4,7 @@ from common import (AT, causes, certificate_expiring, declared, event_window, ex
                     labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
+from inhibitions import POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
                   record, threshold, with_own)
 
@@ -79,9 +80,10 @@ SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
                 "collector", "patroni", "who", "Patroni .+"), "collector", "haproxy", "who", "HAProxy .+"),
                 "collector", "etcd_watch", "who", "etcd.+")"""
 
-OUTAGES = "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|PostgresClientsBlocked"
+OUTAGES = f"{POSTGRES_DOWN}|PostgresClientsBlocked"
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
+AWAITED = {"SiteFailoverAwaited": ""}
 CUT_OFF = {"SiteLinkDown": "target_site"}
 
 RULES: list[Rule] = [
@@ -343,7 +345,7 @@ RULES: list[Rule] = [
         description="""
             A member accepts writes, but new sessions through the write port fail. The database is up, and the route to
             it is down. Check the proxy or pooler at that port.""",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by=AWAITED),
 
     alert(
         "PostgresWriteRouteReadOnly", P0, labels={"pg_cluster": "{{ $labels.scope }}"},
@@ -380,7 +382,7 @@ RULES: list[Rule] = [
         description="""
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
             identity. The exporter's status page shows the details and what to do.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by={"PostgresNoLeader|PostgresWriteRouteDown": "pg_cluster"}),
 
     alert(
         "PostgresReadRouteDown", P2, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
@@ -506,7 +508,7 @@ RULES: list[Rule] = [
             group by (pg_cluster, target_site) (label_replace(label_replace(
               fresh(ha_cause_info{service="postgres",cause="site_not_monitored"}),
               "pg_cluster", "$1", "scope", "(.+)"), "target_site", "$1", "who", "site (.+)"))"""),
-    record(
+    define(
         "postgres:former_leader_sites",
         why="After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.",
         expr="""
@@ -570,7 +572,7 @@ RULES: list[Rule] = [
             too far behind, or not eligible. The status page shows the reason.""",
         dashboard=FAILOVER, of="pg_cluster"),
 
-    *weakened("Postgres", "postgres", "postgres", "pg_cluster"),
+    *weakened("Postgres", "postgres", "postgres", "pg_cluster", POSTGRES_PARTS),
 
     alert(
         "PostgresStandbyMissing", P2, for_="2m", site=TARGET_SITE,
@@ -592,7 +594,7 @@ RULES: list[Rule] = [
         dashboard=HEALTH, of="pg_cluster", covered_by=CUT_OFF),
 
     alert(
-        "PostgresSiteWithoutStandby", P1, for_="2m", site=TARGET_SITE,
+        "PostgresSiteWithoutStandby", P1, for_="2m", keep="90s", site=TARGET_SITE,
         when="no member of a site has followed the leader for 2 minutes",
         expr="""
             postgres:sites_without_standby and on (pg_cluster) postgres:leader_up:fresh == 1
@@ -633,7 +635,8 @@ RULES: list[Rule] = [
         expr="""
             max by (pg_cluster) (label_replace(
               ha_rpo_objective_seconds{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"))"""),
-    record("postgres:sites_with_unknown_loss", f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')}"),
+    record("postgres:sites_with_unknown_loss",
+           f"group by (pg_cluster, target_site) {only_out_of_reach('PostgresRpoAtRisk')} or postgres:former_leader_sites"),
     alert(
         "PostgresRpoAtRisk", P1, for_="90s", site=TARGET_SITE,
         when="a failover to a site would lose more than the RPO",
@@ -641,7 +644,6 @@ RULES: list[Rule] = [
             postgres:site_prospective_loss_seconds:fresh
             > on (pg_cluster) group_left () postgres:rpo_objective_seconds
             unless on (pg_cluster, target_site) postgres:sites_with_unknown_loss
-            unless on (pg_cluster, target_site) postgres:former_leader_sites
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="""
             {{ $labels.pg_cluster }}: a failover to site {{ $labels.target_site }} now would lose {{ $value |
@@ -652,10 +654,10 @@ RULES: list[Rule] = [
             the replication stream first.""",
         dashboard=FAILOVER, of="pg_cluster",
         covered_by=NO_LEADER | CUT_OFF
-        | {"PostgresReplicationLag|PostgresMemberDiverged|PostgresSiteWithoutStandby|SiteLost": ON_ITS_SITE}),
+        | {"Postgres(ReplicationLag|MemberDiverged|NoFailoverCandidate|SiteWithoutStandby)|SiteLost": ON_ITS_SITE}),
 
     alert(
-        "PostgresMemberDiverged", P1, for_="90s", site=TARGET_SITE,
+        "PostgresMemberDiverged", P1, for_="90s", keep="105s", site=TARGET_SITE,
         when="a member has WAL that the leader never had",
         expr="""
             max by (pg_cluster, target_site, member) (
@@ -698,7 +700,7 @@ RULES: list[Rule] = [
         description="""
             The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
             notice this. Try to open a new session yourself.""",
-        dashboard=HEALTH, of="pg_cluster"),
+        dashboard=HEALTH, of="pg_cluster", covered_by=NO_LEADER),
 
     record(
         "postgres:etcd_healthy:count",
@@ -710,6 +712,7 @@ RULES: list[Rule] = [
                 and time() - timestamp(postgres_ha_etcd_up) < scalar(postgres:freshness_seconds)
               )
             )"""),
+    record("postgres:sites_without_quorum", "postgres:etcd_healthy:count == 0 unless postgres:former_leader_sites"),
     alert(
         "PostgresDcsWithoutQuorum", P1, for_="90s", site=TARGET_SITE,
         when="etcd has had no quorum for 90 s",
@@ -717,8 +720,7 @@ RULES: list[Rule] = [
             If no member responds to the exporter while Patroni still reaches etcd, only the exporter's connection is
             broken.""",
         expr="""
-            postgres:etcd_healthy:count == 0
-            unless on (pg_cluster, target_site) postgres:former_leader_sites
+            postgres:sites_without_quorum
             unless on (pg_cluster, target_site) (
               max by (pg_cluster, target_site) (postgres_ha_etcd_up) == 0
               and on (pg_cluster, target_site)
@@ -827,7 +829,7 @@ RULES: list[Rule] = [
 
     record("postgres:slow_archivers", f"""group by (pg_cluster, member) ({members_with('cause="archiving_slow"')})"""),
     alert(
-        "PostgresArchiverFailing", P1, for_="5m", site=TARGET_SITE,
+        "PostgresArchiverFailing", P1, for_="5m", keep="90s", site=TARGET_SITE,
         when="archiving WAL has failed or hung for 5 minutes",
         why="""
             Only on the leader, because a former leader keeps reporting its last failure. A command that hangs reports
@@ -1016,7 +1018,7 @@ RULES: list[Rule] = [
             standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would not notice a failure.
             The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
             network.{{ end }}""",
-        dashboard=OVERVIEW, of="scope"),
+        dashboard=OVERVIEW, of="scope", covered_by=AWAITED),
 
     alert(
         "PostgresSiteNotMonitored", P1, for_="3m", site=TARGET_SITE,
@@ -1119,7 +1121,7 @@ RULES: list[Rule] = [
         description="""
             No exporter reaches both the leader and this standby, or the standby belongs to another cluster. Its lag is
             unknown, and so is the data loss of a failover to it.""",
-        dashboard=HEALTH, of="pg_cluster", covered_by={"SiteLinkDown": ""}),
+        dashboard=HEALTH, of="pg_cluster", covered_by={"SiteLinkDown": ""} | {"PostgresSiteNotMonitored": "pg_cluster"}),
 
     # Events.
 

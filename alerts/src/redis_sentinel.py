@@ -6,6 +6,7 @@ from common import (AT, causes, certificate_expiring, event_window, exporter_dow
                     last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
                     with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
+from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
                   in_words, record, threshold)
 
@@ -20,7 +21,10 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 """)
 # This exporter always has one of these series, and no other exporter has them.
 MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_objective_bytes"
-OUTAGES = "RedisNoMaster|RedisWriteRouteDown|RedisBehindLink|RedisLostWithSite"
+OUTAGES = f"{REDIS_DOWN}|RedisBehindLink|RedisLostWithSite"
+# For the alerts on errors that the outage itself causes. Their counters show it for minutes afterwards.
+DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
+AWAITED = {"SiteFailoverAwaited": ""}
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
 # The causes for which connected clients may still be served.
@@ -214,7 +218,7 @@ RULES: list[Rule] = [
         summary="{{ $labels.scope }}: clients have been unable to reach the master for {{ $value | humanizeDuration }}",
         description="The master is not down, but new connections fail at the address that clients use" + causes("redis_rw")
         + ". Repair that route, or point the clients at the master.",
-        dashboard=FAILOVER, of="scope"),
+        dashboard=FAILOVER, of="scope", covered_by=AWAITED),
 
     define(
         "redis:split_brain_baseline",
@@ -257,7 +261,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="scope"),
 
     alert(
-        "RedisSentinelsDisagree", P1, for_="90s",
+        "RedisSentinelsDisagree", P1, for_="90s", keep="90s",
         when="the Sentinels have announced different masters for 90 s",
         why="One exporter that sees a contradiction proves it.",
         expr="max by (master_name) (fresh(redis_sentinel_master_addresses)) > 1",
@@ -304,7 +308,7 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|RedisBehindLink|SiteLost": "master_name"}),
 
-    *weakened("Redis", "redis", "redis", "master_name"),
+    *weakened("Redis", "redis", "redis", "master_name", REDIS_PARTS),
 
     record(
         "redis:missing_sentinels:fresh",
@@ -487,7 +491,7 @@ RULES: list[Rule] = [
             The node refuses writes and even PING.
             Usually the disk is full. A replica would lose in a restart what it has received since.
             Free space on the disk that CONFIG GET dir names, but delete none of its data files.""",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     alert(
         "RedisRdbFailing", P2, for_="5m",
@@ -503,7 +507,7 @@ RULES: list[Rule] = [
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
             well"""
         + _causes_of("RedisRdbFailing", "rdb") + ".",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     define(
         "redis:errors_stopped",
@@ -533,7 +537,7 @@ RULES: list[Rule] = [
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it
             than min-replicas-to-write requires""" + causes("redis", "master_name")
         + ". Find out what has grown, or why the replicas are not connected.",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     alert(
         "RedisReadOnlyErrors", P1, for_="4m",
@@ -551,7 +555,7 @@ RULES: list[Rule] = [
             They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes. CLIENT
             LIST on this replica shows the clients. Point them at the master"""
         + _causes_of("RedisReadOnlyErrors") + ".",
-        dashboard=FAILOVER, of="master_name"),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
 
     define(
         "redis:masters",
@@ -589,7 +593,7 @@ RULES: list[Rule] = [
         description="""
             That is a large share of its work. ACL LOG on the master names the users and their addresses"""
         + _causes_of("RedisClientsRefused", "application_rejected|application_fails") + ".",
-        dashboard=FAILOVER, of="master_name"),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
 
     record(
         "redis:loss_timestamp_seconds",
@@ -685,7 +689,7 @@ RULES: list[Rule] = [
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find
             out what has grown, or raise maxmemory while the host has memory left"""
         + _causes_of("RedisMemoryNearLimit", "memory") + ".",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     define(
         "redis:clients:ratio",
@@ -715,7 +719,7 @@ RULES: list[Rule] = [
         description="""
             At maxclients, new connections are refused, including those of health checks and of this exporter"""
         + _causes_of("RedisClientsNearLimit", "no_room") + ".",
-        dashboard=HEALTH, of="master_name"),
+        dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
     alert(
         "RedisCanaryFailing", P1,
@@ -742,11 +746,11 @@ RULES: list[Rule] = [
             The exporter's canary writes as a client does, and fails, although the node reports that it is a
             writable master. Clients have the same problem: writes are refused, the master's address
             cannot be reached, or the master hangs for moments. Try a write from an application's host.""",
-        dashboard=FAILOVER, of="master_name"),
+        dashboard=FAILOVER, of="master_name", covered_by=DURING_OUTAGE),
 
     # Blindness: the state is unknown.
 
-    define("redis:new_clients_checked:fresh", "max by (master_name) (fresh(redis_sentinel_new_clients_checked))"),
+    record("redis:new_clients_checked:fresh", "max by (master_name) (fresh(redis_sentinel_new_clients_checked))"),
     alert(
         "RedisNobodyLooking", P1, for_="90s", labels={"master_name": "{{ $labels.scope }}"},
         when="the state of a master has been unknown for 90 s",
@@ -767,7 +771,7 @@ RULES: list[Rule] = [
         description="""
             The exporter runs, but would not notice a failure""" + causes("redis") + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
-        dashboard=OVERVIEW, of="scope"),
+        dashboard=OVERVIEW, of="scope", covered_by=AWAITED),
 
     alert(
         "RedisNoSentinelAnswers", P1, for_="90s",
@@ -781,7 +785,7 @@ RULES: list[Rule] = [
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
             addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
             or the network are wrong. Try a Sentinel from the exporter's host.""",
-        dashboard=OVERVIEW),
+        dashboard=OVERVIEW, covered_by=AWAITED),
 
     *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 

@@ -16,6 +16,10 @@ SEVERITIES = {P0: "critical", P1: "critical", P2: "warning", P3: "info", FOR_ALE
 TARGET_SITE = "{{ $labels.target_site }}"
 # A configuration without sites has one named "local", which texts leave out.
 ON_SITE = '{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}'
+# groups.py replaces it with the names of the alerts that the settings leave out or change.
+TUNED_ALERTS = "TUNED_ALERTS"
+# The default of keep_firing_for.
+USUAL_KEEP = "2m"
 # The dashboards that an alert can open.
 FAILOVER, OVERVIEW, HEALTH = "sentinel-failover", "sentinel-ha-overview", "sentinel-component-health"
 
@@ -72,7 +76,8 @@ class Alert:
     dashboard: str
     of: str = ""  # The label with the name that the dashboard shall show.
     for_: str = ""
-    keep: str = "2m"  # How long it keeps firing afterwards, which bridges a failed scrape.
+    # How long it keeps firing afterwards, which bridges a failed scrape. inhibitions.py shortens the default where it must.
+    keep: str = USUAL_KEEP
     site: str = "all"
     labels: dict[str, str] = field(default_factory=dict)
     why: str = ""

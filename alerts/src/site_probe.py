@@ -5,6 +5,7 @@ from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
 from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, nothing_shared, reportable_outage, reported_outage)
 from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
+from inhibitions import DATABASE_FAILS, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
                   Rule, RuleFile, alert, define, record, threshold)
 
@@ -127,8 +128,8 @@ RULES: list[Rule] = [
         expr="""
             max by (service, scope) (ha_downtime_ratio{service=~"site.*"}) > scalar(site:repeated_outage_ratio)
             unless max by (service, scope) (ha_recent_outages{service=~"site.*"}) <= scalar(site:repeated_outages)"""),
-    define(
-        "site:lowest_downtime",
+    record(
+        "site:lowest_downtime", stays_true=True,
         why="The lowest share counts, because an exporter may have network problems of its own.",
         expr=f"min by (service, scope) ({counted_downtime('site.*', INSIDE)})"),
 
@@ -248,7 +249,7 @@ RULES: list[Rule] = [
                 label_join(ha_cause_info{cause="former_leader_site"}, "target_site", "", "who")
                 and on (target_site) ALERTS{alertname="SiteLost"}))"""),
     alert(
-        "SiteLost", FOR_ALERTMANAGER, site=TARGET_SITE,
+        "SiteLost", FOR_ALERTMANAGER, keep="3m", site=TARGET_SITE,
         labels={"others": """{{ if query "site:up:fresh == 1 or ha_cause_info{cause='dependency_down'}" }}work{{ else }}fail{{ end }}"""},
         why="""
             It notifies no receiver, but other alerts depend on it. It fires once for the site, and once for each PostgreSQL cluster and Redis
@@ -301,14 +302,16 @@ RULES: list[Rule] = [
         "site:database_awaited",
         why="""
             A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
-            that responds with errors meanwhile has no page of its own, until its own RTO has passed.""",
-        expr="""
-            site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{service="site"})
+            that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it
+            have one while its database or Redis pages, because it recovers only after them.""",
+        expr=f"""
+            site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{{service="site"}})
             and on () (
-              last_over_time(ha_open_outage_seconds{service="postgres"}[150s])
-              < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{service="postgres"})
+              last_over_time(ha_open_outage_seconds{{service="postgres"}}[150s])
+              < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                 + scalar(site:database_margin_seconds)
-            )"""),
+            )
+            or group by (target_site) (site_info) and on () ALERTS{{alertname=~"{SERVICE_DOWN}",alertstate="firing"}}"""),
     record(
         "site:all_down_patience_seconds",
         why="How long all sites may be down. They get more time if one still responds, because the database may be failing over.",
@@ -423,8 +426,8 @@ RULES: list[Rule] = [
                 and on (target_site) site_check_up{check="provider"} == 1
                 unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
         summary="""
-            No client reaches the public service.{{ with query "site:active_down:fresh" }} Users are sent to {{ first . | label
-            "target_site" }}, which is down""" + why_down('(first . | label "target_site")') + """.{{ else }}{{ range query "group by (who, is)
+            No client reaches the public service.{{ range query "topk(1, site:active_down:fresh)" }} Users are sent to {{
+            .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + """.{{ else }}{{ range query "group by (who, is)
             (ha_cause_info{service='site',scope='all',who!=''})" | sortByLabel "who" }} {{ .Labels.who }}: {{ .Labels.is
             }}.{{ end }}{{ end }}""",
         description="""
@@ -515,12 +518,12 @@ RULES: list[Rule] = [
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a
             limit that was reached.""",
         dashboard=FAILOVER,
-        covered_by={"SitesDown|SiteOftenDown": "", "SiteDown|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
-    often_down(FILE, "SiteOftenDown", P0, {OUTAGES: ""}, subject="The public name", begins=BEYOND_THRESHOLDS,
-               outages_of="the public name"),
+        covered_by={f"SitesDown|SiteOftenDown|{DATABASE_FAILS}": "", "SiteDown|SiteStandbyNotReady|SiteAddressDown": "target_site"}),
+    often_down(FILE, "SiteOftenDown", P0, {f"{OUTAGES}|{DATABASE_FAILS}": ""}, subject="The public name",
+               begins=BEYOND_THRESHOLDS, outages_of="the public name"),
     fails_often(FILE, "target_site",
-                {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail": "", "SiteResolverDown|SiteClientsNotServed": "scope",
-                 "SiteStandbyNotReady": "target_site"},
+                {f"{OUTAGES}|SiteOftenDown|SiteRequestsFail|{DATABASE_FAILS}": "",
+                 "SiteResolverDown|SiteClientsNotServed": "scope", "SiteStandbyNotReady": "target_site"},
                 subject='{{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}',
                 # An open outage may be about to raise its own alert.
                 begins=f"{FOR_TICKET} unless on (service, scope) ha_open_outage_seconds"),

@@ -12,7 +12,7 @@ import postgres_ha
 import redis_sentinel
 import site_probe
 from groups import groups_of, links_group
-from inhibitions import alertmanager_config, inhibit_entries
+from inhibitions import alertmanager_config, ending_before_its_cause, fixed_labels, inhibit_entries
 from output import MARK, prometheus_rule, rule_file
 from rule import Alert, Rule, RuleFile, Threshold
 from settings import EXPORTERS, Known, Settings
@@ -42,7 +42,8 @@ def sources(settings: Settings) -> list[tuple[RuleFile, Sequence[Rule]]]:
         (site_probe.FILE, site_probe.RULES), (backup_status.FILE, backup_status.RULES),
         (nodes.FILE, nodes.rules(all_selected=bool(settings.node_selector))), (month.FILE, month.RULES),
         (all_sites.FILE, all_sites.RULES)]
-    return [(file, rules) for file, rules in files if file.group in settings.exporters or file.group not in EXPORTERS]
+    return [(file, [ending_before_its_cause(rule, file.component) for rule in rules])
+            for file, rules in files if file.group in settings.exporters or file.group not in EXPORTERS]
 
 
 def thresholds() -> list[Threshold]:
@@ -51,7 +52,7 @@ def thresholds() -> list[Threshold]:
 
 def alert_labels(settings: Settings) -> list[dict[str, str]]:
     """The fixed labels of each alert that these settings give."""
-    return [{"alertname": rule.name, "priority": rule.priority, "component": file.component} for file, rules in sources(settings)
+    return [fixed_labels(rule, file.component) for file, rules in sources(settings)
             for rule in rules if isinstance(rule, Alert) and rule.name not in settings.leave_out]
 
 

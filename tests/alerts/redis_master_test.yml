@@ -185,7 +185,7 @@ tests:
       - eval_time: 105s
         expr: 'count by (master_name) (ALERTS{alertname="RedisSentinelsDisagree",alertstate="firing"})'
         exp_samples: [{labels: '{master_name="a"}', value: 1}]
-      - eval_time: 4m
+      - eval_time: 210s
         expr: 'count by (master_name) (ALERTS{alertname="RedisSentinelsDisagree",alertstate="firing"})'
         exp_samples: [{labels: '{master_name="a"}', value: 1}]
 

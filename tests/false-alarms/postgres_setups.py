@@ -254,7 +254,7 @@ add(
            setting("synchronous_standby_names", "gone"), "PostgresNoLeader"),
           ("full", "clients hold every session", servers(*PAIR), lambda scene: hold_sessions("a", 100), "PostgresNoLeader"),
           ("hung-postmaster", "no new sessions", servers(*PAIR), lambda scene: scene["a"].send_signal("postgres", signal.SIGSTOP),
-           "PostgresHungPostmaster"),
+           "PostgresNoLeader"),
           ("killed", "the primary is killed", servers(*PAIR), lambda scene: scene["a"].kill("postgres"), "PostgresNoLeader"),
           ("frozen", "the primary is frozen", servers(*PAIR), lambda scene: scene["a"].freeze("postgres"), "PostgresNoLeader"))),
 )

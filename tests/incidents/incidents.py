@@ -74,7 +74,6 @@ TICKETS = {
 # Without inhibit rules, each critical alert pages. Incidents that PLAIN_ROUTE omits send the same pages as above.
 SITE_LOST = ["SiteDown", "PostgresPromoteByHand", "PostgresNoLeader", "RedisNoMaster"]
 PLAIN_ROUTE = {
-    "etcd-majority-lost": ["PostgresNoLeader", "SiteDown"],
     "exporters-stopped": ["PiholeNoExporter", "SiteNoExporter"],
     "lost-site": [*SITE_LOST, "PostgresDataLost"],
     "lost-site-for-good": SITE_LOST,

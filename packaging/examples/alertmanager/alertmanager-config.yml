@@ -117,7 +117,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail"}
+        - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PiholesOftenDown"}
@@ -202,3 +202,15 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=", value: "PostgresDcsWithoutQuorum"}
       equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
+    # An exporter has already proved what the sites' disagreement suggests.
+    - sourceMatch:
+        - {name: alertname, matchType: "=~", value: "PostgresSplitBrain|RedisSplitBrain"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "SitesDisagreeOnLeader"}
+      equal: ["namespace", "env", "environment", "team", "service", "scope"]
+    # Sentinels that disagree cannot fail over.
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisSentinelsDisagree"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "RedisFailoverNotPossible"}
+      equal: ["namespace", "env", "environment", "team", "master_name"]

@@ -59,7 +59,7 @@ inhibit_rules:
     equal: ["namespace", "env", "environment", "team"]
   # A site fails whenever its database or Redis does.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"']
-    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail"']
+    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="PiholesOftenDown"']
     target_matchers: ['alertname=~"PiholeNeedsAttention|PiholeDegraded"']
@@ -112,3 +112,11 @@ inhibit_rules:
   - source_matchers: ['alertname="PostgresSiteWithoutStandby"']
     target_matchers: ['alertname="PostgresDcsWithoutQuorum"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster", "site"]
+  # An exporter has already proved what the sites' disagreement suggests.
+  - source_matchers: ['alertname=~"PostgresSplitBrain|RedisSplitBrain"']
+    target_matchers: ['alertname="SitesDisagreeOnLeader"']
+    equal: ["namespace", "env", "environment", "team", "service", "scope"]
+  # Sentinels that disagree cannot fail over.
+  - source_matchers: ['alertname="RedisSentinelsDisagree"']
+    target_matchers: ['alertname="RedisFailoverNotPossible"']
+    equal: ["namespace", "env", "environment", "team", "master_name"]
