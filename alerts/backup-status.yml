@@ -440,6 +440,10 @@ groups:
             ) > 0
           )
           unless on (namespace, env, environment, team, target_site) (
+            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+          )
+          unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="BackupCopiesLate",alertstate="firing"}
@@ -564,6 +568,10 @@ groups:
             ) == 0
           )
           unless on (namespace, env, environment, team, target_site) (
+            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+          )
+          unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"}
@@ -654,7 +662,11 @@ groups:
             label_replace(up{job="backup-status"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
           == count by (namespace, env, environment, team) (up{job="backup-status"})
@@ -801,6 +813,13 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"backup",cause_level!="note",cause_alert!~"BackupNeedsAttention",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
+                unless (
+                  ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable",exported_service=""}
+                  and on (namespace, env, environment, team) (
+                    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                    unless on (namespace, env, environment, team, target_site) site_check_up == 1
+                  )
+                )
                 unless on (namespace, env, environment, team, scope, cause_alert) backup:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) backup:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (

@@ -252,7 +252,7 @@ groups:
             )
           )
         for: 15m
-        keep_firing_for: 2m
+        keep_firing_for: 1m
         labels:
           severity: warning
           priority: P2

@@ -2042,7 +2042,11 @@ groups:
             label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
           == count by (namespace, env, environment, team) (up{job="postgres-ha"})
@@ -2799,7 +2803,21 @@ groups:
   - name: postgres-ha-tickets
     interval: 30s
     rules:
-      # The service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
+      - record: postgres:read_port_site
+        expr: >-
+          (
+            group by (namespace, env, environment, team, pg_cluster, target_site) (
+              postgres_ha_route_state_seconds_total{route="ro"}
+            )
+            and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_writable == 1
+          )
+          or on (namespace, env, environment, team, pg_cluster)
+            group by (namespace, env, environment, team, pg_cluster, target_site) (
+              postgres_ha_route_state_seconds_total{route="ro"}
+            )
+
+      # The port on the leader's site counts, if it has one. A port that was lost with its site is a detail of SiteDown. The
+      # service is down if no exporter sees it up. The value is the shortest outage that one of them reports.
       - alert: PostgresReadRouteDown
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -2819,6 +2837,10 @@ groups:
             ) == 0
           )
           and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
+          unless on (namespace, env, environment, team, scope) label_join(
+            postgres:read_port_site and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLost"},
+            "scope", "", "pg_cluster"
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -2828,7 +2850,11 @@ groups:
           site: all
           pg_cluster: "{{ $labels.scope }}"
         annotations:
-          summary: "{{ $labels.scope }}: the read port has not led to a standby for {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ $labels.scope }}: the read port{{ with printf
+            "postgres:read_port_site{pg_cluster=%q,target_site!='local',namespace=%q,env=%q,environment=%q,team=%q}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} on site {{ first . |
+            label "target_site" }}{{ end }} has not led to a standby for {{ $value | humanizeDuration }}
           description: >-
             New sessions through the read port fail or reach the primary. Writes are unaffected. Usually no standby is
             healthy: check for a missing standby first, then check HAProxy.
@@ -3526,7 +3552,11 @@ groups:
             label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
         for: 5m
@@ -3549,7 +3579,8 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose. A target
-      # that denies the exporter does respond, so only the exporter's cause shows that it cannot be read.
+      # that denies the exporter does respond, so only the exporter's cause shows that it cannot be read. A target does not
+      # name its site. It is taken to be on one without a member, unless its kind also fails on another.
       - alert: PostgresTargetSilent
         expr: >-
           (
@@ -3586,11 +3617,33 @@ groups:
                 ),
                 "collector", "patroni", "", ""
               )
+              unless on (namespace, env, environment, team, collector, target) label_replace(
+                label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
+                "collector", "etcd_watch", "", ""
+              )
+              unless on (namespace, env, environment, team, collector, target) (
+                label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
+                and on (namespace, env, environment, team, pg_cluster) (
+                  postgres_ha_expected_members > 0
+                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                )
+                unless on (namespace, env, environment, team, pg_cluster, collector) (
+                  (
+                    label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
+                    or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
+                  )
+                  and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                )
+              )
             )
             or group by (namespace, env, environment, team, collector, target) (
               label_replace(
                 label_join(
-                  max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0,
+                  max by (namespace, env, environment, team, pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0
+                  unless on (namespace, env, environment, team, pg_cluster) (
+                    postgres_ha_expected_members > 0
+                    unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                  ),
                   "target", "/", "pg_cluster", "pgbouncer"
                 ),
                 "collector", "pgbouncer", "", ""

@@ -1641,7 +1641,11 @@ groups:
             label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
           == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
@@ -3584,7 +3588,11 @@ groups:
             label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
         for: 5m

@@ -1599,7 +1599,11 @@ groups:
             label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
           == count by (namespace, env, environment, team) (up{job="site-probe"})
@@ -2296,7 +2300,11 @@ groups:
             or max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
           )
           unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+          )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
           )
         for: 90s
@@ -2698,7 +2706,11 @@ groups:
             label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname=~"SiteLost|SiteLinkDown"}
+              and on (namespace, env, environment, team, target_site)
+                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
+              unless on (namespace, env, environment, team, target_site) (
+                site_observer_info and present_over_time(site_observer_info[89s])
+              )
             )
           )
         for: 5m
@@ -2791,6 +2803,13 @@ groups:
                     ha_cause_level_info{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail",exported_service=""}
                     and on (namespace, env, environment, team)
                       ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
+                  )
+                  or (
+                    ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
+                    and on (namespace, env, environment, team) (
+                      site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+                      unless on (namespace, env, environment, team, target_site) site_check_up == 1
+                    )
                   )
                   or (
                     ha_cause_level_info{service="site_check",exported_service=""}

@@ -1,4 +1,5 @@
 """The rules of alerts/backup-status.yml."""
+from between_sites import SILENT_SITES
 from common import (causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed, name_conflict, no_exporter)
 from floors import needs_attention
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
@@ -136,9 +137,9 @@ RULES: list[Rule] = [
 
     alert(
         "BackupCopiesLate", P2, for_="5m", site=TARGET_SITE,
-        expr="""
-            max by (backup, place, target_site) (sum without (state)
-            (backup_copies{state=~"late|different"})) > 0""",
+        expr=f"""
+            max by (backup, place, target_site) (sum without (state) (backup_copies{{state=~"late|different"}})) > 0
+            unless on (target_site) {SILENT_SITES}""",
         summary="""
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}backup is{{ else }}backups are{{ end }}
             missing or different in {{ $labels.place }}""",
@@ -191,7 +192,8 @@ RULES: list[Rule] = [
               unless on (backup) (backup_pgbackrest_state{state="not_found"} == 1
                 and on (backup) backup_copies{place=~"pgBackRest repo.+",state="late"} > 0),
               "place", "pgBackRest", "", ""), "target_site", "all", "", "")
-            or backup:wal_archive_state{state="ok"}) == 0""",
+            or backup:wal_archive_state{state="ok"}) == 0
+            unless on (target_site) """ + SILENT_SITES,
         summary="""
             {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
             }}cannot read {{$labels.place}}{{ range printf "max
@@ -249,7 +251,8 @@ RULES: list[Rule] = [
     *no_exporter("Backup", "backup-status", MARKER, "The backups are", P2, for_="15m"),
 
     freshness("backup"),
-    *needs_attention(FILE, "Backup", "backup"),
+    *needs_attention(FILE, "Backup", "backup",
+                     excused=f'ha_cause_level_info{{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"}} and on () {SILENT_SITES}'),
 
     *exporter_faults("Backup", MARKER),
     *certificate_expiring("backup", MARKER),

@@ -21,6 +21,9 @@ SILENT_LEADERS = """group by (scope, target_site) (label_join(
 _OWN = 'check!="public",check!="provider"'
 CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
+# The sites at which no check gets a connection. Unlike SiteLost, this includes a standby site.
+SILENT_SITES = """(
+    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"} unless on (target_site) site_check_up == 1)"""
 
 _NO_RESPONSE = "connect_.*|unreachable"
 _SILENT_CHECKS = f'site_check_failure_info{{{_OWN},reason=~"{_NO_RESPONSE}"}}'
@@ -120,4 +123,5 @@ def targets_on_silent_sites(job: str) -> str:
     return f"""(
         {with_host(f'up{{job="{job}"}}')} and on (exporter_host) (
           {with_host("last_over_time(site_observer_info[1d])")}
-          and on (target_site) ALERTS{{alertname=~"SiteLost|SiteLinkDown"}}))"""
+          and on (target_site) ALERTS{{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}}
+          unless on (target_site) fresh(site_observer_info)))"""

@@ -37,13 +37,16 @@ CONSEQUENCE_KEEP = "1m"
 # A pattern for the name is narrowed by the component, because the installation may have similar names.
 OURS = 'component=~"postgres|redis|dns|backup|site"'
 INHIBITIONS = [
-    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup).+", priority=~"P1|P2", ' + OURS, ("site",), """
+    Inhibition('alertname="SiteLost"', 'alertname=~"(Postgres|Redis|Backup|SiteCheck|SiteMetrics).+", priority=~"P1|P2", ' + OURS,
+               ("site",), """
         A lost site takes all its servers with it. A missing leader is held back only if no other site works, because
         an operator has to act on the other site."""),
     Inhibition('alertname="SiteLost", pg_cluster!=""', 'alertname=~"PostgresDataLost|PostgresWeakened"', ("pg_cluster",),
                "The runbook of SiteDown explains how to save lost writes."),
-    Inhibition('alertname="SiteLost", master_name!=""', 'alertname=~"RedisWritesLost|RedisFailoverNotPossible|RedisWeakened"',
+    Inhibition('alertname="SiteLost", master_name!=""', f'alertname=~"RedisWritesLost|RedisWeakened|{REDIS_PARTS}"',
                ("master_name",)),
+    Inhibition('alertname=~"SiteLost|SiteLinkDown"', 'alertname=~"SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"', (),
+               "These do not know the site of what they miss."),
     Inhibition('alertname="SiteLost", others="fail", pg_cluster!=""', 'alertname=~"Postgres.+", component="postgres"',
                ("pg_cluster",)),
     Inhibition('alertname="SiteLost", others="fail", master_name!=""', 'alertname=~"Redis.+", component="redis"',
@@ -51,6 +54,7 @@ INHIBITIONS = [
     Inhibition('alertname="RedisLostWithSite"', 'alertname=~"Redis.+", priority=~"P1|P2", component="redis"', ("master_name",),
                "A Redis that was lost with its whole site has nothing left to repair."),
     Inhibition('alertname="RedisLostWithSite"', 'alertname="RedisNoSentinelAnswers"', ("deployment",)),
+    Inhibition('alertname="RedisLostWithSite"', 'alertname="MonthBudgetBurning", service="redis"'),
     Inhibition('alertname="SiteLinkDown"',
                'alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+", priority=~"P1|P2", ' + OURS, ("site",),
                "A broken link hides all servers of the other site. What is measured at its public address still counts."),

@@ -384,10 +384,23 @@ RULES: list[Rule] = [
             identity. The exporter's status page shows the details and what to do.""",
         dashboard=HEALTH, of="pg_cluster", covered_by={"PostgresNoLeader|PostgresWriteRouteDown": "pg_cluster"}),
 
+    define("postgres:read_ports", 'group by (pg_cluster, target_site) (postgres_ha_route_state_seconds_total{route="ro"})'),
+    record(
+        "postgres:read_port_site",
+        expr="""
+            postgres:read_ports and on (pg_cluster, target_site) postgres_ha_member_writable == 1
+            or on (pg_cluster) postgres:read_ports"""),
     alert(
         "PostgresReadRouteDown", P2, for_="90s", labels={"pg_cluster": "{{ $labels.scope }}"},
-        expr='postgres:route_outage_seconds:fresh{service="postgres_ro"}',
-        summary="{{ $labels.scope }}: the read port has not led to a standby for {{ $value | humanizeDuration }}",
+        why="The port on the leader's site counts, if it has one. A port that was lost with its site is a detail of SiteDown.",
+        expr="""
+            postgres:route_outage_seconds:fresh{service="postgres_ro"}
+            unless on (scope) label_join(
+              postgres:read_port_site and on (target_site) ALERTS{alertname="SiteLost"}, "scope", "", "pg_cluster")""",
+        summary="""
+            {{ $labels.scope }}: the read port{{ with printf "postgres:read_port_site{pg_cluster=%q,target_site!='local'}"
+            $labels.scope | query }} on site {{ first . | label "target_site" }}{{ end }} has not led to a standby for {{ $value |
+            humanizeDuration }}""",
         description="""
             New sessions through the read port fail or reach the primary. Writes are unaffected. Usually no standby is
             healthy: check for a missing standby first, then check HAProxy.""",
@@ -1047,6 +1060,20 @@ RULES: list[Rule] = [
             max by (collector, target) (sentinel_exporter_collector_success) == 0
             and on (collector, target) (
               sentinel_exporter_collector_success and on (job, instance, collector) {SILENT_COLLECTORS})"""),
+    define("postgres:sites_without_member",
+           "postgres_ha_expected_members > 0 unless on (pg_cluster, target_site) postgres_ha_member_up == 1"),
+    define(
+        "postgres:targets_lost_with_site",
+        why="A target does not name its site. It is taken to be on one without a member, unless its kind also fails on another.",
+        expr="""
+            label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
+            and on (pg_cluster) postgres:sites_without_member
+            unless on (pg_cluster, collector) (
+              (
+                label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
+                or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
+              )
+              and on (pg_cluster, target_site) postgres_ha_member_up == 1)"""),
     alert(
         "PostgresTargetSilent", P2, for_="5m",
         why="Members, routes and etcd that do not respond have their own alerts, unless a member was removed on purpose.",
@@ -1057,8 +1084,12 @@ RULES: list[Rule] = [
             )
             unless on (collector, target) label_replace(
               label_join(postgres:member_up:fresh == 0, "target", "/", "pg_cluster", "member"), "collector", "patroni", "", "")
+            unless on (collector, target) label_replace(
+              label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"), "collector", "etcd_watch", "", "")
+            unless on (collector, target) postgres:targets_lost_with_site
             or group by (collector, target) (
-              label_replace(label_join(max by (pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0,
+              label_replace(label_join(
+                max by (pg_cluster, pgbouncer) (postgres_ha_pgbouncer_up) == 0 unless on (pg_cluster) postgres:sites_without_member,
                 "target", "/", "pg_cluster", "pgbouncer"), "collector", "pgbouncer", "", "")
             )""",
         summary="""

@@ -1,7 +1,7 @@
 """The rules of alerts/site-probe.yml."""
 from collections.abc import Callable
 
-from between_sites import SERVERS_RESPOND, SITE_UP, UNREACHED
+from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED
 from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
                     name_conflict, no_exporter, nothing_shared, reportable_outage, reported_outage)
 from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
@@ -100,6 +100,7 @@ INSIDE = site_scopes("site_observer_info") + """
 EXCUSED_CAUSES = f"""
     ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
       and on () ALERTS{{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}}
+    or ha_cause_level_info{{cause_alert="SiteVpnDown"}} and on () {SILENT_SITES}
     or ha_cause_level_info{{service="site_check"}}
       and on (scope) {check_scope('ALERTS{component="site",check!=""}')}
     or ha_cause_level_info{{service="site_check",cause_alert=~"SiteCheckUnknown|SiteNobodyLooking"}}
@@ -689,14 +690,16 @@ RULES: list[Rule] = [
 
     alert(
         "SiteVpnDown", P2, for_="90s",
-        expr=f"""{share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0""",
+        expr=f"""
+            ({share_of_downtime("SiteVpnDown", tunnel_scope, TUNNEL_SCOPE, "peer")} or max by (peer) (site_wireguard_up) == 0)
+            unless on () {SILENT_SITES}""",
         summary="{{ $labels.peer }}: the VPN tunnel to this peer is down" + SHARE + """{{ if printf
             "ha_cause_info{cause='tunnel_mtu',who=%q}" $labels.peer | query }} for large packets, while small ones pass: check its
             MTU{{ end }}""",
         description="""
             The tunnel does not carry all traffic. Replication and monitoring between the sites stall or stop, and the
             standby falls behind.""",
-        dashboard=HEALTH, covered_by={"SiteLinkDown": ""}),
+        dashboard=HEALTH, covered_by={"SiteLost|SiteLinkDown": ""}),
 
     # Blindness: the state is unknown.
 

@@ -383,6 +383,9 @@ tests:
     input_series:
       - {series: 'ha_service_up{service="postgres",scope="a"}', values: 1x40}
       - {series: 'ha_service_up{service="postgres_ro",scope="a"}', values: 0x8 1x40}
+      - {series: 'postgres_ha_route_state_seconds_total{pg_cluster="a",target_site="cloud",route="ro"}', values: 0x40}
+      - {series: 'postgres_ha_route_state_seconds_total{pg_cluster="a",target_site="home",route="ro"}', values: 0x40}
+      - {series: 'postgres_ha_member_writable{pg_cluster="a",target_site="home",member="m"}', values: 1x40}
       - series: 'ha_open_outage_seconds{service="postgres_ro",scope="a"}'
         values: 0+15x8 stale
       - {series: 'ha_service_up{service="postgres",scope="b"}', values: 0x40}
@@ -403,7 +406,7 @@ tests:
           - exp_labels: {service: postgres_ro, scope: a, pg_cluster: a, site: all,
                          severity: warning, priority: P2, component: postgres}
             exp_annotations:
-              summary: "a: the read port has not led to a standby for 1m 30s"
+              summary: "a: the read port on site home has not led to a standby for 1m 30s"
       - {eval_time: 6m, alertname: PostgresReadRouteDown}
 
   - name: "PostgresRtoMissed: a minute in which another observer was not yet scraped is not remembered"

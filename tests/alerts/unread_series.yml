@@ -44,7 +44,6 @@ explained:
   postgres_ha_etcd_{has_leader,quorum}: The verdict makes them causes, and the health of the members.
   postgres_ha_etcd_apply_lag_entries: A member that falls far behind fails its health check.
   postgres_ha_etcd_database_*: etcd does not report its quota here. Its alarm at the quota is a cause.
-  postgres_ha_{haproxy,patroni}_up: PostgresTargetSilent reports them.
   postgres_ha_haproxy_server_up: PostgresHaproxyMismatch reports when it is wrong.
   postgres_ha_haproxy_server_{check_failures_total,connection_errors_total,queue,sessions,session_limit}: >-
     With `routes`, a new connection meets the same queue and errors, and decides ha_service_up. Forecasts read each candidate's

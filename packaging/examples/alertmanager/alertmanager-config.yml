@@ -10,7 +10,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Backup).+"}
+        - {name: alertname, matchType: "=~", value: "(Postgres|Redis|Backup|SiteCheck|SiteMetrics).+"}
         - {name: priority, matchType: "=~", value: "P1|P2"}
         - {name: component, matchType: "=~", value: "postgres|redis|dns|backup|site"}
       equal: ["namespace", "env", "environment", "team", "site"]
@@ -25,8 +25,14 @@ spec:
         - {name: alertname, matchType: "=", value: "SiteLost"}
         - {name: master_name, matchType: "!=", value: ""}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "RedisWritesLost|RedisFailoverNotPossible|RedisWeakened"}
+        - {name: alertname, matchType: "=~", value: "RedisWritesLost|RedisWeakened|RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"}
       equal: ["namespace", "env", "environment", "team", "master_name"]
+    # These do not know the site of what they miss.
+    - sourceMatch:
+        - {name: alertname, matchType: "=~", value: "SiteLost|SiteLinkDown"}
+      targetMatch:
+        - {name: alertname, matchType: "=~", value: "SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"}
+      equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLost"}
         - {name: others, matchType: "=", value: "fail"}
@@ -56,6 +62,12 @@ spec:
       targetMatch:
         - {name: alertname, matchType: "=", value: "RedisNoSentinelAnswers"}
       equal: ["namespace", "env", "environment", "team", "deployment"]
+    - sourceMatch:
+        - {name: alertname, matchType: "=", value: "RedisLostWithSite"}
+      targetMatch:
+        - {name: alertname, matchType: "=", value: "MonthBudgetBurning"}
+        - {name: service, matchType: "=", value: "redis"}
+      equal: ["namespace", "env", "environment", "team"]
     # A broken link hides all servers of the other site. What is measured at its public address still counts.
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "SiteLinkDown"}

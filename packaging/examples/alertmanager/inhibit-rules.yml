@@ -4,15 +4,19 @@ inhibit_rules:
   # A lost site takes all its servers with it. A missing leader is held back only if no other site works, because an operator
   # has to act on the other site.
   - source_matchers: ['alertname="SiteLost"']
-    target_matchers: ['alertname=~"(Postgres|Redis|Backup).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
+    target_matchers: ['alertname=~"(Postgres|Redis|Backup|SiteCheck|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']
     equal: ["namespace", "env", "environment", "team", "site"]
   # The runbook of SiteDown explains how to save lost writes.
   - source_matchers: ['alertname="SiteLost"', 'pg_cluster!=""']
     target_matchers: ['alertname=~"PostgresDataLost|PostgresWeakened"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
   - source_matchers: ['alertname="SiteLost"', 'master_name!=""']
-    target_matchers: ['alertname=~"RedisWritesLost|RedisFailoverNotPossible|RedisWeakened"']
+    target_matchers: ['alertname=~"RedisWritesLost|RedisWeakened|RedisFailoverNotPossible|RedisSentinelMissing|RedisReplicaMissing"']
     equal: ["namespace", "env", "environment", "team", "master_name"]
+  # These do not know the site of what they miss.
+  - source_matchers: ['alertname=~"SiteLost|SiteLinkDown"']
+    target_matchers: ['alertname=~"SiteAnchorDown|NodeMetricsMissing|ConfigurationUnmatched"']
+    equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="SiteLost"', 'others="fail"', 'pg_cluster!=""']
     target_matchers: ['alertname=~"Postgres.+"', 'component="postgres"']
     equal: ["namespace", "env", "environment", "team", "pg_cluster"]
@@ -26,6 +30,9 @@ inhibit_rules:
   - source_matchers: ['alertname="RedisLostWithSite"']
     target_matchers: ['alertname="RedisNoSentinelAnswers"']
     equal: ["namespace", "env", "environment", "team", "deployment"]
+  - source_matchers: ['alertname="RedisLostWithSite"']
+    target_matchers: ['alertname="MonthBudgetBurning"', 'service="redis"']
+    equal: ["namespace", "env", "environment", "team"]
   # A broken link hides all servers of the other site. What is measured at its public address still counts.
   - source_matchers: ['alertname="SiteLinkDown"']
     target_matchers: ['alertname=~"(Postgres|Backup|SiteCheck|SiteDependency|SiteMetrics).+"', 'priority=~"P1|P2"', 'component=~"postgres|redis|dns|backup|site"']

@@ -1,0 +1,129 @@
+# Alerts that do not begin while the alert on their cause fires, and those on the parts of a lost site.
+rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/backup-status.yml, addresses.rules]
+evaluation_interval: 15s
+tests:
+  - name: "PostgresHungPostmaster: waits for the page on the leader, and then fires only in b, whose fault remains"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_canary_up{pg_cluster="p",target_site="s",member="m",env="a"}', values: 0x15 1x30}
+      - {series: 'postgres_ha_canary_up{pg_cluster="p",target_site="s",member="m",env="b"}', values: 0x45}
+      - {series: 'postgres_ha_canary_session_duration_seconds{pg_cluster="p",target_site="s",member="m",env="a"}', values: 1x45}
+      - {series: 'postgres_ha_canary_session_duration_seconds{pg_cluster="p",target_site="s",member="m",env="b"}', values: 1x45}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="a"}', values: 1x45}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="b"}', values: 1x45}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="a"}', values: 1x19 stale}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",pg_cluster="p",env="b"}', values: 1x19 stale}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env) (ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"})'
+      - eval_time: 7m
+        expr: 'count by (env) (ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresRpoAtRisk: quiet in a, whose last standby has already paged"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="p",target_site="s",member="m",env="a"}', values: 400x20}
+      - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="p",target_site="s",member="m",env="b"}', values: 400x20}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="p",env="a"}', values: 300x20}
+      - {series: 'ha_rpo_objective_seconds{service="postgres",scope="p",env="b"}', values: 300x20}
+      - {series: 'ALERTS{alertname="PostgresNoFailoverCandidate",alertstate="firing",pg_cluster="p",target_site="s",env="a"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (env) (ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "SiteDown: a site with errors waits for the page on its Redis; a recovers before that ends, and b does not"
+    interval: 15s
+    input_series:
+      - {series: 'site_info{target_site="s",role="preferred",env="a"}', values: 1x40}
+      - {series: 'site_info{target_site="s",role="preferred",env="b"}', values: 1x40}
+      - {series: 'site_down_objective_seconds{env="a"}', values: 15x40}
+      - {series: 'site_down_objective_seconds{env="b"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="s",check="public",env="a"}', values: 503x40}
+      - {series: 'site_http_status_code{target_site="s",check="public",env="b"}', values: 503x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="t",env="b"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s",env="a"}', values: 0x15 1x25}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="a"}', values: 0+15x15 stale}
+      - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
+      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="a"}', values: 1x19 stale}
+      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="b"}', values: 1x19 stale}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
+      - eval_time: 5m
+        expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresTargetSilent: quiet for the HAProxy of a site without members in a; in b it is on the site that is up"
+    interval: 15s
+    input_series:
+      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="t",env="a"}', values: 1x30}
+      - {series: 'postgres_ha_expected_members{pg_cluster="p",target_site="t",env="b"}', values: 1x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="a"}', values: 1x30}
+      - {series: 'postgres_ha_member_up{pg_cluster="p",target_site="s",member="m",env="b"}', values: 1x30}
+      - {series: 'sentinel_exporter_collector_doubted{collector="haproxy",target="p/http://h:7000/",env="a"}', values: 1x30}
+      - {series: 'sentinel_exporter_collector_doubted{collector="haproxy",target="p/http://h:7000/",env="b"}', values: 1x30}
+      - {series: 'postgres_ha_haproxy_up{pg_cluster="p",target_site="t",env="a"}', values: 0x30}
+      - {series: 'postgres_ha_haproxy_up{pg_cluster="p",target_site="s",env="b"}', values: 0x30}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (env) (ALERTS{alertname="PostgresTargetSilent",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresExporterDown: quiet on the lost standby site of a; in b that site is only unready"
+    interval: 15s
+    input_series:
+      - {series: 'site_observer_info{target_site="t",instance="h2:10065",env="a"}', values: 1x3 stale}
+      - {series: 'site_observer_info{target_site="t",instance="h2:10065",env="b"}', values: 1x40}
+      - {series: 'up{job="postgres-ha",instance="h1:10061",env="a"}', values: 1x40}
+      - {series: 'up{job="postgres-ha",instance="h1:10061",env="b"}', values: 1x40}
+      - {series: 'up{job="postgres-ha",instance="h2:10061",env="a"}', values: 1x3 0x37}
+      - {series: 'up{job="postgres-ha",instance="h2:10061",env="b"}', values: 1x3 0x37}
+      - {series: 'ALERTS{alertname="SiteStandbyNotReady",alertstate="firing",target_site="t",env="a"}', values: _x5 1x35}
+      - {series: 'ALERTS{alertname="SiteStandbyNotReady",alertstate="firing",target_site="t",env="b"}', values: _x5 1x35}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count by (env) (ALERTS{alertname="PostgresExporterDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "SiteVpnDown: quiet while nothing on the site of a responds; in b one check passes"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
+      - {series: 'site_wireguard_up{peer="t",env="a"}', values: 0x70}
+      - {series: 'site_wireguard_up{peer="t",env="b"}', values: 0x70}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (env) (ALERTS{alertname="SiteVpnDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "BackupCopiesLate: quiet while nothing on the site of a responds; in b one check passes"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
+      - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="a"}', values: 1x70}
+      - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="b"}', values: 1x70}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count by (env) (ALERTS{alertname="BackupCopiesLate",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "BackupPlaceUnreadable: quiet while nothing on the site of a responds; in b one check passes"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
+      - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="a"}', values: 0x70}
+      - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="b"}', values: 0x70}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: 'count by (env) (ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
