@@ -37,13 +37,14 @@ groups:
             range printf "max by (state) (backup_newest_file_state{backup=%q,namespace=%q,env=%q,environment=%q,team=%q}) ==
             1" $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.state
             "valid" }}; the newest file passes its checks, but may be from an earlier run{{ else }}, the newest file is {{
-            .Labels.state }}{{ end }}{{ end }}{{ range printf "group by (is)
+            .Labels.state }}{{ end }}{{ end }}{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.backup $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may be
-            good. The exporter's status page shows the reason, and what to do.
+            good. The exporter's status page shows the reason, and what to do.{{ with query "sentinel:links{runbooks!=''}" }}
+            {{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupFailed.md{{ end }}
           dashboard_url: >-
@@ -69,10 +70,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: data may be lost{{ range printf "group by (who, is)
+            {{ $labels.scope }}: data may be lost{{ with printf "group by (cause, who, is)
             (ha_cause_info{service='backup',scope=%q,cause=~'shrunk',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is
             intended, the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.
@@ -106,7 +108,8 @@ groups:
           description: >-
             No storage location has a backup that would restore. None was made yet, the disk is not mounted, or the backups
             or the WAL that they need were deleted. If the database is lost now, its data cannot be restored. Check the
-            mount, and that the database has its data. Only then make a full backup, which may expire older ones.
+            mount, and that the database has its data. Only then make a full backup, which may expire older ones.{{ with
+            query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupNoneLeft.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNoneLeft.md{{ end }}
           dashboard_url: >-
@@ -134,7 +137,8 @@ groups:
           summary: "{{ $labels.backup }}: the backup is overdue by {{ $value | humanizeDuration }}"
           description: >-
             A backup was due, and its grace period is over. The run did not start, is still running, writes its file to
-            another place, or has copied old data. Unless it is running, start it manually.
+            another place, or has copied old data. Unless it is running, start it manually.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupMissed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupMissed.md{{ end }}
           dashboard_url: >-
@@ -160,7 +164,8 @@ groups:
           summary: "{{ $labels.backup }}: no valid backup yet, the first is overdue by {{ $value | humanizeDuration }}"
           description: >-
             The exporter has not found a single file that would restore. Often its configuration names the wrong folder or
-            the wrong pattern for file names. Compare the folder with files.names.
+            the wrong pattern for file names. Compare the folder with files.names.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupNeverSucceeded.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeverSucceeded.md{{ end }}
           dashboard_url: >-
@@ -186,7 +191,8 @@ groups:
             the WAL archive
           description: >-
             Point-in-time recovery ends at the first gap, without an error. A timeline that recovery would not follow counts
-            as a gap. The exporter's status page shows what is missing.
+            as a gap. The exporter's status page shows what is missing.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/BackupWalGap.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalGap.md{{ end }}
           dashboard_url: >-
@@ -226,7 +232,8 @@ groups:
           summary: "{{ $labels.backup }}: the newest archived WAL is {{ $value | humanizeDuration }} old"
           description: >-
             Whatever was written since then would be lost with the server. The archive command fails or hangs, or
-            archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.
+            archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/BackupWalOld.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupWalOld.md{{ end }}
           dashboard_url: >-
@@ -260,7 +267,8 @@ groups:
             incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
             `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
             target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
@@ -291,7 +299,8 @@ groups:
           description: >-
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
             the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
@@ -858,12 +867,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'backup',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
+            what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/BackupNeedsAttention.md{{ end }}
           dashboard_url: >-

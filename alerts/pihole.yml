@@ -77,7 +77,8 @@ groups:
             by (scope, is)
             (ha_cause_info{service=~'dns|dns_route',scope!='all',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "scope" }} {{ .Labels.scope
-            }}: {{ .Labels.is }}.{{ end }}
+            }}: {{ .Labels.is }}.{{ end }}{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PiholesDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholesDown.md{{ end }}
           dashboard_url: >-
@@ -130,13 +131,14 @@ groups:
             "ha_cause_level_info{service='dns_redundancy',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.namespace $labels.env $labels.environment $labels.team | query }}Several Pi-holes{{ else }}DNS{{ end }}{{
             if ne $labels.scope "all" }} at {{ $labels.scope }}{{ end }}: down for {{ $value | humanizePercentage }} of the
-            time{{ range printf "group by (is)
+            time{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='PiholesOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/PiholesOftenDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholesOftenDown.md{{ end }}
           dashboard_url: >-
@@ -178,10 +180,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
             causes where they are known.
@@ -351,13 +354,15 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: the state of DNS is unknown, although an exporter polls it every {{ $value |
-            humanizeDuration }}{{ range printf "group by (is, who)
+            humanizeDuration }}{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeNobodyLooking|PiholeNeedsAttention|PiholeDegraded',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             The Pi-holes may be healthy, but their failure would raise no alert. The status page says what the exporter has
-            observed.
+            observed.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PiholeNobodyLooking.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -434,7 +439,8 @@ groups:
           summary: "pihole: no exporter responds"
           description: >-
             Prometheus cannot scrape any exporter of this kind, or has no target for it. The Pi-holes are not monitored, and
-            no other alert of this rule file can fire. Start the exporter, which also serves the runbook.
+            no other alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNoExporter.md{{ end }}
           dashboard_url: >-
@@ -471,7 +477,8 @@ groups:
             incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
             `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
             target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
@@ -721,10 +728,12 @@ groups:
             (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
             present_over_time(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
             $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ range printf "group by (is, who)
+            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start pihole-FTL.
             hung: it accepts connections and does not respond. host_down: the machine or its network is down.
@@ -752,10 +761,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: new names do not resolve{{ range printf "group by (is, who)
+            {{ $labels.pihole }}: new names do not resolve{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeUpstreamDead',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             Local and cached names still resolve, for an hour at most. Other names do not. The API may still report
             "enabled".
@@ -784,11 +794,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }}){{ range printf "group by (is,
-            who)
+            {{ $labels.pihole }}: resolves and blocks, but is degraded ({{ $labels.reason }}){{ with printf "group by (cause,
+            who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDegraded',cause=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.reason $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{
-            .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.reason $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{
+            end }}{{ end }}{{ end }}
           description: The Pi-hole is up, but has a fault that its clients may notice. The status page says what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDegraded.md{{ end }}
@@ -942,10 +953,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves names, but does not block{{ range printf "group by (is, who)
+            {{ $labels.pihole }}: resolves names, but does not block{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeFilteringBroken|PiholeGravityUnreadable|PiholeDnsEngineFailed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             Blocking is on, but names on its own lists get their real address: the gravity database cannot be read, is empty,
             or was updated and not loaded.
@@ -987,10 +999,11 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
-            down{{ end }}{{ range printf "group by (is, who)
+            down{{ end }}{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeApiDead',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections and
             does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous requests to
@@ -1050,10 +1063,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: its DNS engine has failed{{ range printf "group by (is, who)
+            {{ $labels.pihole }}: its DNS engine has failed{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDnsEngineFailed|PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             FTL runs and its API responds, but it does not serve DNS: another process holds port 53, or a line in its
             configuration is wrong. If names still resolve there, that other process resolves them, with lists that are not
@@ -1180,10 +1194,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ range printf "group by (is, who)
+            {{ $labels.pihole }}: resolves names, but it is unknown whether it blocks{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeBlockingUnknown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ .Labels.is }}{{ with
-            .Labels.who }} ({{ . }}){{ end }}{{ end }}
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             The well-known advertising domains may be on none of its lists, or its responses for them are inconclusive.
             Configure the exporter with a name that is on its lists.
@@ -1356,12 +1372,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'dns|dns_route|dns_redundancy',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
+            what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeNeedsAttention.md{{ end }}
           dashboard_url: >-

@@ -379,20 +379,32 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}{{ range printf "group by (who, is)
-            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
-            postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.scope
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f"
-            .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
-            lock{{ range printf
+            {{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}{{ range printf "topk(1,
+            postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q}) and on ()
+            ha_cause_info{scope=%q,cause='lock_queue',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f" .Value }} of {{
+            .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a lock{{ range
+            printf
             "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
-            .Value | humanizeDuration }} old){{ end }}{{ end }}
+            .Value | humanizeDuration }} old){{ end }}{{ else }}{{ with printf "group by (cause, who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'commits|disk_full|etcd_(silent|stuck|without_majority)|new_sessions|read_only|shut_down|site_silent|synchronous_standby|transaction_ids',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or on ()
+            ha_cause_info{service='postgres',scope=%q,cause=~'denied|failing|full|limited|refused|silent|starting|unreachable',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or on ()
+            ha_cause_info{service='postgres',scope=%q,cause=~'.+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team $labels.scope $labels.namespace $labels.env $labels.environment
+            $labels.team | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ .
+            }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
-            All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names.
-            Without one, read PostgreSQL's log.
+            All writes fail, and the time that is allowed for a recovery has passed{{ range printf "group by (cause, who, is)
+            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Fix the cause that the summary names. Without
+            one, read PostgreSQL's log.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresNoLeader.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoLeader.md{{ end }}
           dashboard_url: >-
@@ -456,17 +468,18 @@ groups:
             label_replace(ha_service_up{service='site',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} == 0,
             'who', '$1', 'scope', '(.+)')" $labels.scope $labels.namespace $labels.env $labels.environment $labels.team
             $labels.namespace $labels.env $labels.environment $labels.team | query }}site {{ first . | label "who" }} or the
-            link to it is down; check by another path that its leader is off before you promote{{ range printf "group by
-            (who)
-            (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            link to it is down; check by another path that its leader is off before you promote{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.who }}{{ end
-            }}{{ else }}writes fail and there is no automatic failover{{ range printf "group by (who)
-            (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            }}{{ else }}writes fail and there is no automatic failover{{ range printf "topk(1,
+            ha_cause_info{service='postgres',cause='only_by_hand',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}; promote {{ .Labels.who
             }} once the old leader is off, which loses all writes that have not reached it{{ end }}{{ end }}
           description: >-
             Only a manual failover can help. A leader that does not respond may still accept writes, so first confirm at its
-            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.
+            console or its provider that it is off and stays off. Then promote the other site as the runbook describes.{{
+            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{
+            end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresPromoteByHand.md{{ end }}
           dashboard_url: >-
@@ -528,14 +541,15 @@ groups:
         annotations:
           summary: >-
             {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value | humanizeDuration }}
-            of the last five minutes{{ range printf "group by (who, is)
+            of the last five minutes
+          description: >-
+            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster{{ range
+            printf "group by (cause, who, is)
             (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
-            histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and
-            how to save its data.
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Their histories have diverged, and the commits of
+            one side will be lost. The runbook explains which side to fence, and how to save its data.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSplitBrain.md{{ end }}
           dashboard_url: >-
@@ -655,17 +669,18 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: clients have been unable to reach the leader for {{ $value | humanizeDuration }}{{ range
-            printf "group by (who, is)
+            {{ $labels.scope }}: clients have been unable to reach the leader for {{ $value | humanizeDuration }}{{ with
+            printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresWriteRoute.+',cause!='write_port_astray',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
+            or on ()
             ha_cause_info{service='postgres',scope=%q,cause=~'pooler_unreadable',cause!='write_port_astray',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
-            end }}{{ .Labels.is }}{{ end }}
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first .
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             A member accepts writes, but new sessions through the write port fail. The database is up, and the route to it is
-            down. Check the proxy or pooler at that port.
+            down. Check the proxy or pooler at that port.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/PostgresWriteRouteDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresWriteRouteDown.md{{ end }}
           dashboard_url: >-
@@ -722,7 +737,8 @@ groups:
           description: >-
             A member accepts writes, but new sessions through the write port reach one that does not: clients get "read-only
             transaction". A few seconds of this are normal after a change of leader; this has lasted longer. Compare the
-            server to which that port leads with the leader on the status page.
+            server to which that port leads with the leader on the status page.{{ with query "sentinel:links{runbooks!=''}"
+            }} {{ first . | label "runbooks" }}runbooks/PostgresWriteRouteReadOnly.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresWriteRouteReadOnly.md{{ end }}
           dashboard_url: >-
@@ -772,13 +788,15 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='PostgresOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresOftenDown.md{{ end }}
           dashboard_url: >-
@@ -808,24 +826,28 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}{{ range printf "group
-            by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresClientsBlocked',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
-            ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
-            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "topk(1,
-            postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.pg_cluster
-            $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid {{ printf "%.0f"
-            .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
-            lock{{ range printf
+            {{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}{{ range printf
+            "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{ if .Value }}pid
+            {{ printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{
+            end }}holds a lock{{ range printf
             "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
-            .Value | humanizeDuration }} old){{ end }}{{ end }}
+            .Value | humanizeDuration }} old){{ end }}{{ else }}{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresClientsBlocked',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or on ()
+            ha_cause_info{service='postgres',scope=%q,cause=~'lock_queue|pool_exhausted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
+            }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-            identity. The exporter's status page shows the details and what to do.
+            identity{{ range printf "group by (cause, who, is)
+            (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
+            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. The exporter's status page shows the details
+            and what to do.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresClientsBlocked.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresClientsBlocked.md{{ end }}
           dashboard_url: >-
@@ -965,10 +987,11 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'postgres.*',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
             causes where they are known.
@@ -1136,18 +1159,19 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader{{ range printf
-            "group by (who, is)
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader{{ with printf
+            "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresReplicationLag',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
+            or on ()
             ha_cause_info{service='postgres',scope=%q,cause=~'lower_limits',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             What this standby{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }} has replayed
             is older than the objective allows. Reads from it are outdated, and a failover to it would lose writes or take
-            long. Check whether it receives WAL (link, slot) or only replays it too slowly (a long query, I/O).
+            long. Check whether it receives WAL (link, slot) or only replays it too slowly (a long query, I/O).{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresReplicationLag.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresReplicationLag.md{{ end }}
           dashboard_url: >-
@@ -1352,13 +1376,16 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}: no standby{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{
-            end }} can be promoted{{ range printf "group by (who, is)
+            end }} can be promoted{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresNoFailoverCandidate',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down,
-            disconnected, too far behind, or not eligible. The status page shows the reason.
+            disconnected, too far behind, or not eligible. The status page shows the reason.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresNoFailoverCandidate.md{{ end
+            }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoFailoverCandidate.md{{ end }}
           dashboard_url: >-
@@ -1420,7 +1447,8 @@ groups:
           description: >-
             The leader on the other site is up, but no member on this site responds, follows it and shares its history. If
             the leader's site were lost now, all writes since then would be lost with it. Check the link between the sites,
-            then the members on this site.
+            then the members on this site.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresSiteWithoutStandby.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteWithoutStandby.md{{ end }}
           dashboard_url: >-
@@ -1525,7 +1553,8 @@ groups:
           description: >-
             The best standby of this site lacks more of what the leader wrote than the recovery point objective allows.
             Nothing is lost yet. Do not fail over to this site unless the leader is gone for good. Repair the replication
-            stream first.
+            stream first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresRpoAtRisk.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresRpoAtRisk.md{{ end }}
           dashboard_url: >-
@@ -1552,7 +1581,8 @@ groups:
           description: >-
             Its history has diverged from the leader's. It cannot follow the leader without discarding that WAL, which may be
             the only copy of acknowledged commits. Pause any failover manager, and copy the rows before the member is
-            rewound.
+            rewound.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresMemberDiverged.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresMemberDiverged.md{{ end }}
           dashboard_url: >-
@@ -1586,14 +1616,15 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ range printf "group by (who,
-            is)
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions{{ with printf "group by (cause,
+            who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSessionsRefused',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so
-            would all clients after a failover to it. Read the error in its log.
+            would all clients after a failover to it. Read the error in its log.{{ with query "sentinel:links{runbooks!=''}"
+            }} {{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSessionsRefused.md{{ end }}
           dashboard_url: >-
@@ -1637,17 +1668,17 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value | humanizeDuration
-            }}), existing ones are unaffected{{ range printf "group by (who, is)
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresHungPostmaster',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
+            or on ()
             ha_cause_info{service='postgres',scope=%q,cause=~'new_sessions',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
-            notice this. Try to open a new session yourself.
+            notice this. Try to open a new session yourself.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresHungPostmaster.md{{ end }}
           dashboard_url: >-
@@ -1716,14 +1747,16 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}: etcd{{ if ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}
-            has no quorum{{ range printf "group by (who, is)
+            has no quorum{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDcsWithoutQuorum',who='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
             steps down after about ttl seconds. No member can be promoted until etcd is back. The status page and the runbook
-            say what to start.
+            say what to start.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsWithoutQuorum.md{{ end }}
           dashboard_url: >-
@@ -1763,7 +1796,8 @@ groups:
             on site {{ $labels.target_site }}{{ end }}
           description: >-
             No member can be promoted until the alarm is disarmed. `etcdctl alarm list` names it. For NOSPACE, compact and
-            defragment etcd first.
+            defragment etcd first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresDcsAlarm.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDcsAlarm.md{{ end }}
           dashboard_url: >-
@@ -1859,7 +1893,8 @@ groups:
           description: >-
             Attempts to archive WAL fail or hang, and none has succeeded since. Restores cannot go beyond that point, and
             pg_wal grows until the disk is full, which stops the leader. Fix the error in PostgreSQL's log, and delete
-            nothing in pg_wal.
+            nothing in pg_wal.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresArchiverFailing.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresArchiverFailing.md{{ end }}
           dashboard_url: >-
@@ -1955,13 +1990,16 @@ groups:
             printf "postgres:without_verdict{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "service" }}{{ if $i }}
             and{{ end }} {{ $unknown.Labels.service | reReplaceAll "postgres_rw" "the write port" | reReplaceAll
-            "postgres_ro" "the read port" }}{{ end }}{{ end }}{{ range printf
+            "postgres_ro" "the read port" }}{{ end }}{{ end }}{{ with printf "group by (cause, who, is)
+            (ha_cause_info{service='postgres',scope=%q,cause=~'denied|failing|full|limited|refused|silent|starting|unreachable',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
+            or on ()
+            ha_cause_info{service='postgres',scope=%q,cause=~'.+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first .
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ else }}{{ range printf
             "postgres:unseen_members:count{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "state" }}; {{ .Value }} {{
-            if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}{{ range printf "group by (who,
-            is) (ha_cause_info{service='postgres',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}{{ end }}
           description: >-
             {{ if printf "postgres_ha_leader_elsewhere{pg_cluster=%q,namespace=%q,env=%q,environment=%q,team=%q} == 1 unless
             on (pg_cluster)
@@ -1970,7 +2008,8 @@ groups:
             $labels.environment $labels.team | query }}The exporter monitors only standbys, and none accepts its connections.
             Check on the standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would
             not notice a failure. The database may be healthy. The status page shows the error. Check the exporter's
-            password, pg_hba.conf and the network.{{ end }}
+            password, pg_hba.conf and the network.{{ end }}{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -2020,14 +2059,16 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}{{ range printf
-            "group by (who, is)
+            {{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}{{ with printf
+            "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresSiteNotMonitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
-            exporters of all sites can reach. The status page says what to do.
+            exporters of all sites can reach. The status page says what to do.{{ with query "sentinel:links{runbooks!=''}" }}
+            {{ first . | label "runbooks" }}runbooks/PostgresSiteNotMonitored.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresSiteNotMonitored.md{{ end }}
           dashboard_url: >-
@@ -2106,7 +2147,8 @@ groups:
           summary: "postgres-ha: no exporter responds"
           description: >-
             Prometheus cannot scrape any exporter of this kind, or has no target for it. PostgreSQL is not monitored, and no
-            other alert of this rule file can fire. Start the exporter, which also serves the runbook.
+            other alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNoExporter.md{{ end }}
           dashboard_url: >-
@@ -2152,7 +2194,8 @@ groups:
             incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
             `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
             target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
@@ -2187,7 +2230,8 @@ groups:
           description: >-
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
             the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
@@ -2256,12 +2300,12 @@ groups:
             ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
             $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
             $labels.namespace $labels.env $labels.environment $labels.team | query }}; estimated loss of writes {{ .Value |
-            humanizeDuration }}{{ end }}{{ range printf "group by (who, is)
+            humanizeDuration }}{{ end }}
+          description: >-
+            The leader has changed, and no planned switchover was observed{{ range printf "group by (cause, who, is)
             (ha_cause_info{service='postgres',scope=%q,cause=~'demoted',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
-          description: >-
-            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
+            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out why, and whether the old leader follows
             the new one.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresFailover.md{{ end }}
@@ -2719,13 +2763,15 @@ groups:
             "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q}"
             $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query }}, {{
             .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is missing{{
-            range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',cause!='writes_lost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }};
-            {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
+            with printf "group by (cause, who, is)
+            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataLost',cause=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pg_cluster $labels.kind $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
+            .Labels.is }}{{ end }}{{ end }}{{ end }}
           description: >-
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone
-            or replace any of them before you have saved its data, as the runbook describes.
+            or replace any of them before you have saved its data, as the runbook describes.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresDataLost.md{{ end }}
           dashboard_url: >-
@@ -2749,10 +2795,11 @@ groups:
           pg_cluster: "{{ $labels.scope }}"
         annotations:
           summary: >-
-            {{ $labels.scope }}: data may be lost{{ range printf "group by (who, is)
+            {{ $labels.scope }}: data may be lost{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDataMayBeLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
             The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
             status page has the sizes, and the setting that ends this alert.
@@ -2792,7 +2839,8 @@ groups:
           description: >-
             An older history continues, as when a frozen leader comes back after it was replaced. Everything written in
             between was discarded. The member that led in between may still hold it. Copy that member's data before it is
-            rewound, as the runbook describes.
+            rewound, as the runbook describes.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/PostgresTimelineWentBack.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresTimelineWentBack.md{{ end }}
           dashboard_url: >-
@@ -2969,13 +3017,14 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }} missing{{ if
-            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ range printf "group by (who, is)
-            (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresStandbyMissing',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ne $labels.target_site "local" }} on site {{ $labels.target_site }}{{ end }}{{ with printf "group by (cause, who,
+            is) (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresStandbyMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or on ()
             ha_cause_info{service='postgres',scope=%q,cause=~'diverged|data_old',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.pg_cluster $labels.namespace
             $labels.env $labels.environment $labels.team $labels.pg_cluster $labels.namespace $labels.env $labels.environment
-            $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.team | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ .
+            }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Fewer members than expected respond, follow the leader and share its history. Find out which member is missing,
             and why it does not follow.
@@ -3176,8 +3225,8 @@ groups:
           summary: >-
             {{ $labels.scope }}: would no longer survive the loss of{{ range $i, $one := printf
             "postgres:new_weakness:fresh{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "gone" }}{{ if $i }} or{{
-            end }} {{ $one.Labels.gone }}{{ end }}
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "gone" }}{{ if lt $i 3 }}{{
+            if $i }} or{{ else }}{{ end }} {{ $one.Labels.gone }}{{ else if eq $i 3 }} or others{{ end }}{{ end }}
           description: >-
             The service is up. But if one of these parts failed now, it would be down or need a manual failover. That is new,
             or a successor differs from the active server. The status page shows the reason.
@@ -3262,13 +3311,13 @@ groups:
         annotations:
           summary: >-
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are in use{{
-            range printf "group by (who, is)
+            with printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresConnectionsNearLimit',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or
+            or on ()
             ha_cause_info{service='postgres',scope=%q,cause=~'logins_refused',cause!='many_connections',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pg_cluster $labels.namespace $labels.env $labels.environment $labels.team $labels.pg_cluster
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
-            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
+            }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Reserved connections do not count. At 100 % clients get "too many clients". Find out which application holds
             them, and in which state.
@@ -3439,7 +3488,7 @@ groups:
             end }}holds a lock{{ range printf
             "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             .Labels.pg_cluster .Labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{
-            .Value | humanizeDuration }} old){{ end }}{{ end }}
+            .Value | humanizeDuration }} old){{ end }}{{ else }}{{ end }}
           description: >-
             While it is open, VACUUM removes no row that has died since, tables bloat, and its locks remain. Usually a
             session is idle in transaction, or a prepared transaction was never committed. Find its owner before you end it.
@@ -3796,12 +3845,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'postgres.*',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
+            what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PostgresNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -3864,11 +3915,11 @@ groups:
           site: "{{ $labels.target_site }}"
         annotations:
           summary: >-
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ range
-            printf "group by (who, is)
+            {{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics{{ with
+            printf "group by (cause, who, is)
             (ha_cause_level_info{service='postgres',scope=%q,cause_alert=~'PostgresDetailsHidden',who=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query }}; {{
-            .Labels.is }}{{ end }}
+            $labels.pg_cluster $labels.member $labels.namespace $labels.env $labels.environment $labels.team | query |
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
             error.

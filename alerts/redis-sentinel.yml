@@ -497,7 +497,11 @@ groups:
             {{ $labels.scope }}: {{ if printf
             "ha_cause_info{service='redis',scope=%q,cause=~'no_room|protected_mode|certificate_expired|not_accepting|application_rejected|application_fails|not_monitored',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}new clients have failed{{
-            else }}no writable master{{ end }} for {{ $value | humanizeDuration }}{{ range printf "group by (deployment)
+            else }}no writable master{{ end }} for {{ $value | humanizeDuration }}{{ with printf "group by (cause, who, is)
+            (ha_cause_level_info{scope=%q,cause_alert='RedisNoMaster',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
@@ -510,7 +514,8 @@ groups:
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
             }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or from a
             client's host, because only the link to it may have failed. Read the runbook before you start or promote a
-            server: replicas copy whatever their master loads.
+            server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           dashboard_url: >-
@@ -572,11 +577,13 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            The master is not down, but new connections fail at the address that clients use{{ range printf "group by (who,
-            is) (ha_cause_info{service='redis_rw',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            The master is not down, but new connections fail at the address that clients use{{ range printf "group by (cause,
+            who, is)
+            (ha_cause_info{service='redis_rw',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Repair that route, or point the clients at the
-            master.
+            master.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/RedisWriteRouteDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWriteRouteDown.md{{ end }}
           dashboard_url: >-
@@ -663,12 +670,13 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            This is longer than an orderly change of master takes{{ range printf "group by (who, is)
+            This is longer than an orderly change of master takes{{ range printf "group by (cause, who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. The network may be partitioned, or a former
             master may have returned. Writes to the second master will be lost. The runbook explains how to stop and save
-            them.
+            them.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/RedisSplitBrain.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSplitBrain.md{{ end }}
           dashboard_url: >-
@@ -718,16 +726,19 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='RedisOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf "group by
+            (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/RedisOftenDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisOftenDown.md{{ end }}
           dashboard_url: >-
@@ -793,14 +804,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters{{ range printf "group by
-            (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelsDisagree',who!~'|site
+            {{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters{{ with printf "group by
+            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelsDisagree',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause" }}{{ with first .
+            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ range printf "group by
+            (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -808,7 +817,12 @@ groups:
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master that their
             Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each other, or were
             configured separately. If one only names a loopback address, its clients fail instead. Compare SENTINEL MASTER on
-            each. If both masters accept writes, follow RedisSplitBrain first.
+            each{{ range printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelsDisagree',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}. If both masters accept writes, follow RedisSplitBrain first.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisSentinelsDisagree.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelsDisagree.md{{ end }}
           dashboard_url: >-
@@ -897,9 +911,9 @@ groups:
           summary: >-
             {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ range . }} {{
-            .Labels.is }}{{ end }}{{ else }}{{ range printf
-            "redis:failover_blocked:fresh{master_name=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.master_name
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ sortByLabel "is"
+            . | first | label "is" }}{{ else }}{{ range printf "topk(1,
+            redis:failover_blocked:fresh{master_name=%q,namespace=%q,env=%q,environment=%q,team=%q})" $labels.master_name
             $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ .Labels.reason }}{{ end }}{{ end
             }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
@@ -907,13 +921,13 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports{{ range printf "group
-            by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaMissing',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}. Fix that before any work on the master.
+            by (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaMissing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Fix that before any work on the master.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisFailoverNotPossible.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisFailoverNotPossible.md{{ end }}
           dashboard_url: >-
@@ -942,7 +956,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             What clients write to the master does not reach these replicas. If one of them is promoted, those writes are
-            lost. Compare their keys with the master's first, because a new master replaces their data.
+            lost. Compare their keys with the master's first, because a new master replaces their data.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicationLoop.md{{ end }}
           dashboard_url: >-
@@ -1039,7 +1054,8 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The node refuses writes and even PING. Usually the disk is full. A replica would lose in a restart what it has
-            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.
+            received since. Free space on the disk that CONFIG GET dir names, but delete none of its data files.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisAofWriteFailing.md{{ end }}
           dashboard_url: >-
@@ -1093,11 +1109,12 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it than
-            min-replicas-to-write requires{{ range printf "group by (who, is)
+            min-replicas-to-write requires{{ range printf "group by (cause, who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out what has grown, or why the
-            replicas are not connected.
+            replicas are not connected.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/RedisWritesRefused.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesRefused.md{{ end }}
           dashboard_url: >-
@@ -1148,13 +1165,12 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             They {{ if $labels.error }}failed{{ else }}reach no other node{{ end }}, and are a large share of all writes.
-            CLIENT LIST on this replica shows the clients. Point them at the master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReadOnlyErrors',who!~'|site
+            CLIENT LIST on this replica shows the clients. Point them at the master{{ range printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReadOnlyErrors',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/RedisReadOnlyErrors.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReadOnlyErrors.md{{ end }}
           dashboard_url: >-
@@ -1241,13 +1257,14 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             That is a large share of its work. ACL LOG on the master names the users and their addresses{{ range printf
-            "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'application_rejected|application_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsRefused',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsRefused',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'application_rejected|application_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/RedisClientsRefused.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisClientsRefused.md{{ end }}
           dashboard_url: >-
@@ -1332,17 +1349,19 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ range printf "group by (is)
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDatasetReset',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "is" }}; {{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf
+            "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             Copy each node's data directory now, before a snapshot or a rewrite replaces the old files. If a node still has
             the data, run SAVE there and copy its dump.rdb elsewhere. Do not stop or restart it. If the loss was intended,
-            set accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.
+            set accept_data_loss (SENTINEL_ACCEPT_DATA_LOSS) to the time on the status page.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisDatasetReset.md{{ end }}
           dashboard_url: >-
@@ -1371,10 +1390,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache{{ range printf "group by (is)
+            {{ $labels.master_name }}/{{ $labels.node }}: lost data that may have been a cache{{ with printf "group by
+            (cause, who, is)
             (ha_cause_level_info{scope=%q,who=%q,cause_alert='RedisDataMayBeLost',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.node $labels.namespace $labels.env $labels.environment $labels.team | query |
-            sortByLabel "is" }}; {{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            sortByLabel "who" | sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf
+            "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -1467,7 +1488,8 @@ groups:
           description: >-
             The exporter's configuration says that the data must survive a restart. This node writes no append-only file, or
             has saved no snapshot for hours. If a master restarts empty, its replicas become empty, too. Switch it on with
-            CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).
+            CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisPersistenceOff.md{{ end }}
           dashboard_url: >-
@@ -1519,7 +1541,8 @@ groups:
           description: >-
             The exporter's canary writes as a client does, and fails, although the node reports that it is a writable master.
             Clients have the same problem: writes are refused, the master's address cannot be reached, or the master hangs
-            for moments. Try a write from an application's host.
+            for moments. Try a write from an application's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisCanaryFailing.md{{ end }}
           dashboard_url: >-
@@ -1593,11 +1616,12 @@ groups:
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            The exporter runs, but would not notice a failure{{ range printf "group by (who, is)
+            The exporter runs, but would not notice a failure{{ range printf "group by (cause, who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{
             with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Redis may be healthy. The exporter's status page
-            shows the reason.
+            shows the reason.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/RedisNobodyLooking.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNobodyLooking.md{{ end }}
           dashboard_url: >-
@@ -1626,7 +1650,8 @@ groups:
           description: >-
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their addresses
             and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights or the network
-            are wrong. Try a Sentinel from the exporter's host.
+            are wrong. Try a Sentinel from the exporter's host.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
+            label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoSentinelAnswers.md{{ end }}
           dashboard_url: >-
@@ -1717,7 +1742,8 @@ groups:
           summary: "redis-sentinel: no exporter responds"
           description: >-
             Prometheus cannot scrape any exporter of this kind, or has no target for it. Redis is not monitored, and no other
-            alert of this rule file can fire. Start the exporter, which also serves the runbook.
+            alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNoExporter.md{{ end }}
           dashboard_url: >-
@@ -1901,7 +1927,8 @@ groups:
           description: >-
             Writes that were confirmed to clients are gone. A switchover on a busy master does this unless its writes are
             stopped first, as the runbook describes. Test writes are those of the exporter's canary: they are also lost if
-            the data set is reset, or if a restart loses the last second.
+            the data set is reset, or if a restart loses the last second.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisWritesLost.md{{ end }}
           dashboard_url: >-
@@ -1943,10 +1970,12 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            {{ $labels.scope }}: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who,
+            is)
             (ha_cause_level_info{service=~'redis|redis_rw',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}{{ range printf "group by
+            (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
@@ -1991,7 +2020,8 @@ groups:
             incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
             `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
             target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
@@ -2055,7 +2085,8 @@ groups:
           description: >-
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
             the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
@@ -2627,13 +2658,11 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off,
-            or no longer monitors this master{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelMissing',who!~'|site
+            or no longer monitors this master{{ range printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisSentinelMissing',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisSentinelMissing.md{{ end }}
           dashboard_url: >-
@@ -2735,15 +2764,16 @@ groups:
         annotations:
           summary: >-
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }} missing{{
-            range printf "group by (who, is)
+            with printf "group by (cause, who, is)
             (ha_cause_info{service='redis',scope=%q,cause=~'no_replica_left',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
-            }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            Fewer replicas than expected respond and are connected to the master{{ range printf "group by (who, is)
+            Fewer replicas than expected respond and are connected to the master{{ range printf "group by (cause, who, is)
             (ha_cause_info{service='redis',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who"
             }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}. Find out which one is missing, and whether
@@ -2984,8 +3014,9 @@ groups:
           summary: >-
             {{ $labels.scope }}: would no longer survive the loss of{{ range $i, $one := printf
             "redis:new_weakness:fresh{scope=%q,namespace=%q,env=%q,environment=%q,team=%q}" $labels.scope $labels.namespace
-            $labels.env $labels.environment $labels.team | query | sortByLabel "gone" }}{{ if $i }} or{{ end }} {{
-            $one.Labels.gone }}{{ end }}{{ range printf "group by (deployment)
+            $labels.env $labels.environment $labels.team | query | sortByLabel "gone" }}{{ if lt $i 3 }}{{ if $i }} or{{ else
+            }}{{ end }} {{ $one.Labels.gone }}{{ else if eq $i 3 }} or others{{ end }}{{ end }}{{ range printf "group by
+            (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
@@ -3125,13 +3156,12 @@ groups:
             ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a replica
             and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither
             promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group by
-            (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisReplicaListWrong.md{{ end }}
           dashboard_url: >-
@@ -3160,13 +3190,10 @@ groups:
           description: >-
             At the current write rate, the master's backlog covers less time than the objective requires. A replica that is
             disconnected for longer needs a full resynchronisation, which puts load on the master{{ range printf "group by
-            (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'none',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisBacklogTooSmall',who!~'|site
+            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisBacklogTooSmall',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{
+            end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisBacklogTooSmall.md{{ end }}
           dashboard_url: >-
@@ -3285,19 +3312,41 @@ groups:
           description: >-
             The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{ range
-            printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'rdb',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisRdbFailing',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisRdbFailing',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'rdb',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisRdbFailing.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - record: redis:memory:ratio
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_node_memory_used_bytes
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+              )
+          )
+          / (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_node_memory_max_bytes
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) > 0
+          )
 
       # A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short
       # burst. A node's own series do not name its master, so the rules add that label. Two sites may use one address.
@@ -3306,30 +3355,7 @@ groups:
           (
             (
               (
-                (
-                  max by (namespace, env, environment, team, master_name, node) (
-                    redis_sentinel_node_memory_used_bytes
-                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (
-                        1,
-                        group by (namespace, env, environment, team, job, instance, node, master_name) (
-                          redis_sentinel_node_up
-                        )
-                      )
-                  )
-                  / (
-                    max by (namespace, env, environment, team, master_name, node) (
-                      redis_sentinel_node_memory_max_bytes
-                      * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                        topk by (namespace, env, environment, team, job, instance, node) (
-                          1,
-                          group by (namespace, env, environment, team, job, instance, node, master_name) (
-                            redis_sentinel_node_up
-                          )
-                        )
-                    ) > 0
-                  )
-                )
+                redis:memory:ratio
                 > on (namespace, env, environment, team, master_name) group_left ()
                   max by (namespace, env, environment, team, master_name) (redis_sentinel_memory_objective_ratio)
               )
@@ -3352,28 +3378,7 @@ groups:
               )
             )
             or (
-              (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_memory_used_bytes
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                )
-                / (
-                  max by (namespace, env, environment, team, master_name, node) (
-                    redis_sentinel_node_memory_max_bytes
-                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (
-                        1,
-                        group by (namespace, env, environment, team, job, instance, node, master_name) (
-                          redis_sentinel_node_up
-                        )
-                      )
-                  ) > 0
-                )
-              )
+              redis:memory:ratio
               and on (namespace, env, environment, team, master_name, node) label_replace(
                 label_replace(
                   ha_cause_info{service="redis",cause="evicted",exported_service=""}
@@ -3405,19 +3410,41 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what
-            has grown, or raise maxmemory while the host has memory left{{ range printf "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'memory',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisMemoryNearLimit',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            has grown, or raise maxmemory while the host has memory left{{ range printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisMemoryNearLimit',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'memory',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisMemoryNearLimit.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # A node's own series do not name its master, so the rules add that label. Two sites may use one address.
+      - record: redis:clients:ratio
+        expr: >-
+          max by (namespace, env, environment, team, master_name, node) (
+            redis_sentinel_node_connected_clients
+            * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+              topk by (namespace, env, environment, team, job, instance, node) (
+                1,
+                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+              )
+          )
+          / (
+            max by (namespace, env, environment, team, master_name, node) (
+              redis_sentinel_node_max_clients
+              * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
+                topk by (namespace, env, environment, team, job, instance, node) (
+                  1,
+                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
+                )
+            ) > 0
+          )
 
       # Short connections can fill the table between two scrapes, so lasting rejections count as well. A node's own series do
       # not name its master, so the rules add that label. Two sites may use one address. Two sites may each have a Sentinel
@@ -3426,54 +3453,12 @@ groups:
         expr: >-
           (
             (
-              (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_connected_clients
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                )
-                / (
-                  max by (namespace, env, environment, team, master_name, node) (
-                    redis_sentinel_node_max_clients
-                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (
-                        1,
-                        group by (namespace, env, environment, team, job, instance, node, master_name) (
-                          redis_sentinel_node_up
-                        )
-                      )
-                  ) > 0
-                )
-              )
+              redis:clients:ratio
               > on (namespace, env, environment, team, master_name) group_left ()
                 max by (namespace, env, environment, team, master_name) (redis_sentinel_clients_objective_ratio)
             )
             or (
-              (
-                max by (namespace, env, environment, team, master_name, node) (
-                  redis_sentinel_node_connected_clients
-                  * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
-                )
-                / (
-                  max by (namespace, env, environment, team, master_name, node) (
-                    redis_sentinel_node_max_clients
-                    * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (
-                        1,
-                        group by (namespace, env, environment, team, job, instance, node, master_name) (
-                          redis_sentinel_node_up
-                        )
-                      )
-                  ) > 0
-                )
-              )
+              redis:clients:ratio
               and (
                 max by (namespace, env, environment, team, master_name, node) (
                   increase(redis_sentinel_node_rejected_connections_total[3m])
@@ -3546,13 +3531,13 @@ groups:
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
             At maxclients, new connections are refused, including those of health checks and of this exporter{{ range printf
-            "group by (who, is)
-            (ha_cause_info{service='redis',scope=%q,cause=~'no_room',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
-            or ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsNearLimit',who!~'|site
-            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})" $labels.master_name $labels.namespace
-            $labels.env $labels.environment $labels.team $labels.master_name $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{
-            .Labels.is }}{{ end }}.
+            "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisClientsNearLimit',who!~'|site
+            .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
+            ha_cause_info{service='redis',scope=%q,cause=~'no_room',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}; {{ with
+            .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisClientsNearLimit.md{{ end }}
           dashboard_url: >-
@@ -3784,15 +3769,17 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'redis|redis_rw',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ range printf "group by (deployment)
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.scope $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }} (deployment
             {{ .Labels.deployment }}){{ end }}
           description: >-
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
+            what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/RedisNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -3800,6 +3787,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: redis-sentinel-slow-2
+    interval: 1m
+    rules:
       # The remaining time is that at the last handshake, so a connection that outlives a renewal raises no alert.
       # Thresholds: redis:certificate_warning_seconds = 1209600, redis:certificate_warning_ratio = 0.16.
       - alert: ServerCertificateExpiring

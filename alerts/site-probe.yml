@@ -9,7 +9,8 @@ groups:
   - name: site-probe
     interval: 5s
     rules:
-      # The lowest share counts, because an exporter may have network problems of its own.
+      # The lowest share counts, because an exporter may have network problems of its own. Thresholds:
+      # site:repeated_outage_ratio = 0, site:repeated_outages = 0.
       - record: site:lowest_downtime
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
@@ -32,6 +33,71 @@ groups:
               ha_downtime_ratio{service=~"site.*",exported_service=""} and present_over_time(ha_downtime_ratio[89s])
             )
           )
+          and (
+            (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_downtime_ratio{service=~"site.*",exported_service=""}
+              ) > 0
+            )
+            unless (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_recent_outages{service=~"site.*",exported_service=""}
+              ) <= 0
+            )
+          )
+
+      # For the alerts on a site's parts, which do not fit into the group of site:up:fresh. An exporter inside a site cannot
+      # see whether users reach it. It counts only while no exporter outside has a result.
+      - record: site:not_serving
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+            )
+            or max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+            )
+          ) == 0
+
+      - alert: SiteAddressDown
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site, address) (
+              site_address_up and present_over_time(site_address_up[89s])
+            ) == 0
+          )
+          unless on (namespace, env, environment, team, target_site) site:not_serving
+        for: 2m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: "{{ $labels.target_site }}"
+        annotations:
+          summary: >-
+            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
+            printf
+            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
+            "is" }}){{ end }}
+          description: >-
+            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
+            or repair the server behind it.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteAddressDown.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest share counts, if all exporters have just seen a failure. One alone may have network problems. Thresholds:
       # site:recent_failure_seconds = 75.
@@ -86,8 +152,7 @@ groups:
           )
 
       # Single failures between successes point to one broken server of several. The lower bound of their share decides, and
-      # the value is the measured share, which older exporters lack. An exporter inside a site cannot see whether users reach
-      # it. It counts only while no exporter outside has a result. Thresholds: site:failure_ratio = 0.05,
+      # the value is the measured share, which older exporters lack. Thresholds: site:failure_ratio = 0.05,
       # site:recent_failure_seconds = 75.
       - record: site:single_failures:ratio
         expr: >-
@@ -106,23 +171,7 @@ groups:
               site_failure_low_ratio and present_over_time(site_failure_low_ratio[89s])
             ) > 0.05
           )
-          unless (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
+          unless (site:not_serving and present_over_time(site:not_serving[89s]))
           unless on (namespace, env, environment, team, target_site) (
             label_replace(
               min by (namespace, env, environment, team, scope) (
@@ -133,7 +182,7 @@ groups:
             unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteRequestsFail"}
           )
 
-      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Thresholds: site:often_down_ratio = 0.12.
       - record: site:often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site) (
@@ -148,21 +197,7 @@ groups:
                 and on (namespace, env, environment, team, scope) (
                   (
                     (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                    and (
-                      (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                      and (
-                        (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0
-                        )
-                        unless (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
-                      )
-                    )
+                    and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
                   )
                   or (
                     label_replace(
@@ -187,18 +222,6 @@ groups:
                     )
                     and on (namespace, env, environment, team, scope) (
                       (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                      and (
-                        (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_downtime_ratio{service=~"site.*",exported_service=""}
-                          ) > 0
-                        )
-                        unless (
-                          max by (namespace, env, environment, team, service, scope) (
-                            ha_recent_outages{service=~"site.*",exported_service=""}
-                          ) <= 0
-                        )
-                      )
                     )
                   )
                 )
@@ -238,7 +261,8 @@ groups:
             "is" }}){{ end }}
           description: >-
             The site is up, but some users get errors. Check for one broken server behind the load balancer, or for a limit
-            that was reached.
+            that was reached.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteRequestsFail.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteRequestsFail.md{{ end }}
           dashboard_url: >-
@@ -286,13 +310,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            The public name: down for {{ $value | humanizePercentage }} of the time{{ range printf "group by (is)
+            The public name: down for {{ $value | humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='SiteOftenDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
-            page lists them, with their causes where they are known.
+            page lists them, with their causes where they are known.{{ with query "sentinel:links{runbooks!=''}" }} {{ first
+            . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteOftenDown.md{{ end }}
           dashboard_url: >-
@@ -300,7 +325,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:often_down_ratio = 0.12, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # Thresholds: site:often_down_ratio = 0.12.
       - record: site:check_often_down:ratio
         expr: >-
           max by (namespace, env, environment, team, target_site, check) (
@@ -316,21 +341,7 @@ groups:
                   and on (namespace, env, environment, team, scope) (
                     (
                       (site:failing_again and present_over_time(site:failing_again[89s])) > 0.12
-                      and (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
+                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
                     )
                     or
                       label_join(ALERTS{alertname="SiteCheckDown",alertstate="firing"}, "scope", "/", "target_site", "check")
@@ -341,18 +352,6 @@ groups:
                       )
                       and on (namespace, env, environment, team, scope) (
                         (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.12
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
                       )
                     )
                   )
@@ -363,7 +362,6 @@ groups:
             )
           )
 
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - alert: SiteCheckDown
         expr: >-
           (
@@ -377,23 +375,7 @@ groups:
               and on (namespace, env, environment, team, target_site, check) site_check_pages
             )
           )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
+          unless on (namespace, env, environment, team, target_site) site:not_serving
           unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
@@ -414,11 +396,67 @@ groups:
             }}{{ with first . | label "address" }} ({{ . }}){{ end }}{{ end }}
           description: >-
             A check that is marked to page fails for every exporter that can judge it. Try the target from another network,
-            and look at its last change.
+            and look at its last change.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteCheckDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteCheckDown.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health{{ end }}
+          status_url: >-
+            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
+
+      # Checks that should page and cannot. One that only waits for its first turn has no cause.
+      - record: site:paging_check_unknown
+        expr: >-
+          group by (namespace, env, environment, team, target_site, check, is) (
+            site_check_cause_info and present_over_time(site_check_cause_info[89s])
+            and on (namespace, env, environment, team, target_site, check) site_check_pages
+          )
+          unless on (namespace, env, environment, team, target_site, check) site_check_up
+          unless on (namespace, env, environment, team, target_site) (
+            site:not_serving and present_over_time(site:not_serving[89s])
+          )
+
+      # All checks share one alert, because they usually become unknown together.
+      - alert: SiteNobodyLooking
+        expr: >-
+          (
+            max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
+            unless on (namespace, env, environment, team, scope) (
+              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
+            )
+          )
+          or label_replace(
+            count by (namespace, env, environment, team) (
+              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
+            ),
+            "scope", "none", "", ""
+          )
+        for: 90s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+          priority: P1
+          component: site
+          site: all
+        annotations:
+          summary: >-
+            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
+            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
+            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
+            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
+            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
+            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
+            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
+          description: >-
+            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
+            observed.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteNobodyLooking.md{{ end }}
+          runbook_url: >-
+            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
+          dashboard_url: >-
+            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -822,19 +860,20 @@ groups:
           summary: >-
             {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.namespace $labels.env
             $labels.environment $labels.team | query }}No site served the public name; still down:{{ else }}No site serves
-            the public name:{{ end }}{{ range printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 0"
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "target_site" }} {{
-            .Labels.target_site }}{{ with printf
+            the public name:{{ end }}{{ range $i, $site := printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q}
+            == 0" $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "target_site" }} {{
+            .Labels.target_site }}{{ if lt $i 2 }}{{ with printf
             "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
-            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ end }}
+            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}{{ end }}{{ end }}
           description: >-
             {{ if printf "site:up:fresh{namespace=%q,env=%q,environment=%q,team=%q} == 1" $labels.namespace $labels.env
             $labels.environment $labels.team | query }}Users are served again as soon as DNS sends them to the site that is
             up. {{ else }}Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. {{
-            end }}If the sites failed together, check what they share: a deployment, a certificate, the database.
+            end }}If the sites failed together, check what they share: a deployment, a certificate, the database.{{ with
+            query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SitesDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SitesDown.md{{ end }}
           dashboard_url: >-
@@ -944,7 +983,8 @@ groups:
             $labels.team | query }}The site still passes the DNS provider's check, so the provider will not fail over. The
             runbook says when to move DNS manually. {{ end }}Users were sent to this site when it stopped serving the public
             name. If another site is up, the DNS provider should fail over, and users follow as their caches expire. The
-            alert lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.
+            alert lasts until this site is up again. Check that DNS moves the users, and that the database accepts writes.{{
+            with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteDown.md{{ end }}
           dashboard_url: >-
@@ -1019,7 +1059,8 @@ groups:
           description: >-
             The site does not serve the public URL at its own address, or fails the DNS provider's check. Users are
             unaffected. But if the active site failed now, they would be sent to a site that is down, or the provider would
-            not fail over. Repair it before any work on the active site.
+            not fail over. Repair it before any work on the active site.{{ with query "sentinel:links{runbooks!=''}" }} {{
+            first . | label "runbooks" }}runbooks/SiteStandbyNotReady.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteStandbyNotReady.md{{ end }}
           dashboard_url: >-
@@ -1084,14 +1125,15 @@ groups:
             unless on (job, instance, scope)
             ha_cause_info{cause=~'never_seen_from_inside|behind_proxy|no_ipv6|own_network_fails',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
             .Labels.target_site $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env
-            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ range printf
-            "group by (who, is)
+            $labels.environment $labels.team | query }} ({{ first . | label "is" }}){{ end }}.{{ else }}{{ with printf "group
+            by (cause, who, is)
             (ha_cause_info{service='site',scope='all',who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }} {{ .Labels.who }}:
-            {{ .Labels.is }}.{{ end }}{{ end }}
+            $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" | sortByLabel "cause"
+            }}{{ with first . }} {{ .Labels.who }}: {{ .Labels.is }}.{{ end }}{{ end }}{{ end }}
           description: >-
             The site that should be active is up, but no resolver sends its clients to an address that serves them. Check the
-            DNS record of the public name first.
+            DNS record of the public name first.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteUnreachable.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteUnreachable.md{{ end }}
           dashboard_url: >-
@@ -1162,7 +1204,8 @@ groups:
             "is" }}{{ end }}
           description: >-
             Clients of other resolvers are served. This resolver returns another address for the public name, or none, so its
-            clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.
+            clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteClientsNotServed.md{{ end }}
           dashboard_url: >-
@@ -1231,7 +1274,8 @@ groups:
             {{ first . | label "is" }}){{ end }}
           description: >-
             According to its own settings, the provider should have failed over. Its health check is disabled, is inverted,
-            or checks something else. The runbook says when to move DNS manually.
+            or checks something else. The runbook says when to move DNS manually.{{ with query "sentinel:links{runbooks!=''}"
+            }} {{ first . | label "runbooks" }}runbooks/SiteFailoverOverdue.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteFailoverOverdue.md{{ end }}
           dashboard_url: >-
@@ -1393,7 +1437,8 @@ groups:
             $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check" }} ({{ first . |
             label "check" }}: {{ first . | label "is" }}){{ end }}. A promotion would create a second leader. Replication
             between the sites has stopped. Check the tunnel from both ends. If SiteDown fires for this site, this no longer
-            applies.
+            applies.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/SiteLinkDown.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteLinkDown.md{{ end }}
           dashboard_url: >-
@@ -1401,57 +1446,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - alert: SiteAddressDown
-        expr: >-
-          (
-            max by (namespace, env, environment, team, target_site, address) (
-              site_address_up and present_over_time(site_address_up[89s])
-            ) == 0
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-        for: 2m
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: "{{ $labels.target_site }}"
-        annotations:
-          summary: >-
-            {{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does{{ with
-            printf
-            "ha_cause_info{service='site',who=%q,cause!~'address_fails|some_requests_fail|slow',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.address $labels.namespace $labels.env $labels.environment $labels.team | query }} ({{ first . | label
-            "is" }}){{ end }}
-          description: >-
-            DNS sends users to all addresses of a site in turn. Users who get this address see an error. Remove it from DNS,
-            or repair the server behind it.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteAddressDown.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
-      # site:repeated_outages = 0.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: ServiceFailsOften
         expr: >-
           label_replace(
@@ -1467,18 +1462,6 @@ groups:
                   (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                   and (
                     (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                    and (
-                      (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_downtime_ratio{service=~"site.*",exported_service=""}
-                        ) > 0
-                      )
-                      unless (
-                        max by (namespace, env, environment, team, service, scope) (
-                          ha_recent_outages{service=~"site.*",exported_service=""}
-                        ) <= 0
-                      )
-                    )
                     unless on (namespace, env, environment, team, service, scope) ha_open_outage_seconds{exported_service=""}
                   )
                 )
@@ -1509,10 +1492,10 @@ groups:
         annotations:
           summary: >-
             {{ if eq $labels.scope "all" }}The public name{{ else }}{{ $labels.scope }}{{ end }}: down for {{ $value |
-            humanizePercentage }} of the time{{ range printf "group by (is)
+            humanizePercentage }} of the time{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'site|site_path',scope=%q,cause_alert='ServiceFailsOften',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ .Labels.is }}{{ end }}{{ end }}
           description: >-
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
             causes where they are known.
@@ -1520,75 +1503,6 @@ groups:
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceFailsOften.md{{ end }}
           dashboard_url: >-
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-failover?var-scope={{ $labels.scope }}{{ end }}
-          status_url: >-
-            {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # Checks that should page and cannot. One that only waits for its first turn has no cause. An exporter inside a site
-      # cannot see whether users reach it. It counts only while no exporter outside has a result.
-      - record: site:paging_check_unknown
-        expr: >-
-          group by (namespace, env, environment, team, target_site, check, is) (
-            site_check_cause_info and present_over_time(site_check_cause_info[89s])
-            and on (namespace, env, environment, team, target_site, check) site_check_pages
-          )
-          unless on (namespace, env, environment, team, target_site, check) site_check_up
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
-
-      # All checks share one alert, because they usually become unknown together.
-      - alert: SiteNobodyLooking
-        expr: >-
-          (
-            max by (namespace, env, environment, team, scope) (ha_look_interval_seconds{service="site",exported_service=""})
-            unless on (namespace, env, environment, team, scope) (
-              ha_service_up{service="site",exported_service=""} and present_over_time(ha_service_up[89s])
-            )
-          )
-          or label_replace(
-            count by (namespace, env, environment, team) (
-              site:paging_check_unknown and present_over_time(site:paging_check_unknown[89s])
-            ),
-            "scope", "none", "", ""
-          )
-        for: 90s
-        keep_firing_for: 1m
-        labels:
-          severity: critical
-          priority: P1
-          component: site
-          site: all
-        annotations:
-          summary: >-
-            {{ if eq "none" $labels.scope }}Checks that page have no result, such as {{ with printf
-            "site:paging_check_unknown{namespace=%q,env=%q,environment=%q,team=%q}" $labels.namespace $labels.env
-            $labels.environment $labels.team | query | sortByLabel "check" }}{{ first . | label "check" }}: {{ first . |
-            label "is" }}{{ end }}{{ else }}{{ if eq "all" $labels.scope }}It is unknown whether the public name{{ else }}{{
-            $labels.scope }}: it is unknown whether the site{{ end }} serves users{{ with printf
-            "ha_cause_info{service='site',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}: {{ with first . }}{{ if
-            ne .Labels.who $labels.scope }}{{ .Labels.who }} {{ end }}{{ .Labels.is }}{{ end }}{{ end }}{{ end }}
-          description: >-
-            The service may be healthy, but its failure would raise no alert. The status page says what the exporter has
-            observed.
-          runbook_url: >-
-            {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNobodyLooking.md{{ end }}
-          dashboard_url: >-
-            {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-ha-overview{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
@@ -1660,7 +1574,8 @@ groups:
           summary: "site-probe: no exporter responds"
           description: >-
             Prometheus cannot scrape any exporter of this kind, or has no target for it. The sites are not monitored, and no
-            other alert of this rule file can fire. Start the exporter, which also serves the runbook.
+            other alert of this rule file can fire. Start the exporter, which also serves the runbook.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNoExporter.md{{ end }}
           dashboard_url: >-
@@ -1698,7 +1613,8 @@ groups:
             incomplete, and alerts may be late or missing. Set `honor_labels: true` in the scrape configuration, or
             `honorLabels: true` in the ServiceMonitor or PodMonitor. If the platform overrides that setting, drop the
             target's labels instead: `relabelings: [{action: labeldrop, regex: service|endpoint}]`. Add each other label that
-            has become `exported_*` to that regex.
+            has become `exported_*` to that regex.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label
+            "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ExporterLabelsRenamed.md{{ end }}
           dashboard_url: >-
@@ -1725,7 +1641,8 @@ groups:
           description: >-
             The rules treat exporters with the same name as observers of one service, so a healthy service hides an outage of
             the other one. Give the targets different values of a kept label, such as `env`, or give the services different
-            names.
+            names.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks"
+            }}runbooks/ServiceNameConflict.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/ServiceNameConflict.md{{ end }}
           dashboard_url: >-
@@ -1876,23 +1793,7 @@ groups:
       - alert: SiteProviderCheckMisleads
         expr: >-
           max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
-          and (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
+          and (site:not_serving and present_over_time(site:not_serving[89s]))
           and on (namespace, env, environment, team) (
             (
               max by (namespace, env, environment, team, target_site) (
@@ -1929,10 +1830,8 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them. An
-      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
-      # site:repeated_outages = 0.
+      # SiteVpnDown reports the check that tests a tunnel. If outages keep recurring, this ticket stays open between them.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteDependencyDown
         expr: >-
           (
@@ -1950,21 +1849,7 @@ groups:
                       and on (namespace, env, environment, team, scope) (
                         (
                           (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                          and (
-                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                            and (
-                              (
-                                max by (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                ) > 0
-                              )
-                              unless (
-                                max by (namespace, env, environment, team, service, scope) (
-                                  ha_recent_outages{service=~"site.*",exported_service=""}
-                                ) <= 0
-                              )
-                            )
-                          )
+                          and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                         )
                         or label_join(
                           ALERTS{alertname="SiteDependencyDown",alertstate="firing"},
@@ -1977,18 +1862,6 @@ groups:
                           )
                           and on (namespace, env, environment, team, scope) (
                             (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                            and (
-                              (
-                                max by (namespace, env, environment, team, service, scope) (
-                                  ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                ) > 0
-                              )
-                              unless (
-                                max by (namespace, env, environment, team, service, scope) (
-                                  ha_recent_outages{service=~"site.*",exported_service=""}
-                                ) <= 0
-                              )
-                            )
                           )
                         )
                       )
@@ -2021,23 +1894,7 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site, check)
             site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
+          unless on (namespace, env, environment, team, target_site) site:not_serving
           unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
             unless on (namespace, env, environment, team, target_site)
@@ -2067,9 +1924,8 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The thresholds for outages do not hold back single failures between successes. The exporter reports no share below a
-      # twentieth, so the last part serves a threshold that is lower. An exporter inside a site cannot see whether users
-      # reach it. It counts only while no exporter outside has a result. Thresholds: site:fails_often_ratio = 0.025,
-      # site:failure_ratio = 0.05, site:repeated_outage_ratio = 0, site:repeated_outages = 0.
+      # twentieth, so the last part serves a threshold that is lower. Thresholds: site:fails_often_ratio = 0.025,
+      # site:failure_ratio = 0.05.
       - alert: SiteCheckFailsOften
         expr: >-
           (
@@ -2088,21 +1944,7 @@ groups:
                         (
                           (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
                           and (
-                            (
-                              (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                              and (
-                                (
-                                  max by (namespace, env, environment, team, service, scope) (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  ) > 0
-                                )
-                                unless (
-                                  max by (namespace, env, environment, team, service, scope) (
-                                    ha_recent_outages{service=~"site.*",exported_service=""}
-                                  ) <= 0
-                                )
-                              )
-                            )
+                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             or label_replace(
                               min by (namespace, env, environment, team, scope) (
                                 label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
@@ -2121,21 +1963,7 @@ groups:
                             "scope", "/", "target_site", "check"
                           )
                           and on (namespace, env, environment, team, scope) (
-                            (
-                              (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                              and (
-                                (
-                                  max by (namespace, env, environment, team, service, scope) (
-                                    ha_downtime_ratio{service=~"site.*",exported_service=""}
-                                  ) > 0
-                                )
-                                unless (
-                                  max by (namespace, env, environment, team, service, scope) (
-                                    ha_recent_outages{service=~"site.*",exported_service=""}
-                                  ) <= 0
-                                )
-                              )
-                            )
+                            (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                             or label_replace(
                               min by (namespace, env, environment, team, scope) (
                                 label_join(site_check_failure_low_ratio, "scope", "/", "target_site", "check")
@@ -2151,25 +1979,7 @@ groups:
                   "check", "$2", "scope", "([^/]+)/(.+)"
                 )
               )
-              unless on (namespace, env, environment, team, target_site) (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                  )
-                ) == 0
-              )
+              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
             or (
               (
@@ -2179,25 +1989,7 @@ groups:
                 ) > 0.05
               )
               and 20 * min by (namespace, env, environment, team, target_site, check) (site_check_failure_low_ratio) <= 1
-              unless on (namespace, env, environment, team, target_site) (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                  )
-                ) == 0
-              )
+              unless on (namespace, env, environment, team, target_site) site:not_serving
             )
           )
           unless on (namespace, env, environment, team, target_site, check) (
@@ -2234,8 +2026,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05, site:repeated_outage_ratio = 0,
-      # site:repeated_outages = 0.
+      # Thresholds: site:fails_often_ratio = 0.025, site:failure_ratio = 0.05.
       - alert: SiteVpnDown
         expr: >-
           (
@@ -2251,21 +2042,7 @@ groups:
                   and on (namespace, env, environment, team, scope) (
                     (
                       (site:failing_again and present_over_time(site:failing_again[89s])) > 0.025
-                      and (
-                        (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
-                      )
+                      and (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
                     )
                     or label_replace(
                       ALERTS{alertname="SiteVpnDown",alertstate="firing"},
@@ -2278,18 +2055,6 @@ groups:
                       )
                       and on (namespace, env, environment, team, scope) (
                         (site:lowest_downtime and present_over_time(site:lowest_downtime[89s])) > 0.05
-                        and (
-                          (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_downtime_ratio{service=~"site.*",exported_service=""}
-                            ) > 0
-                          )
-                          unless (
-                            max by (namespace, env, environment, team, service, scope) (
-                              ha_recent_outages{service=~"site.*",exported_service=""}
-                            ) <= 0
-                          )
-                        )
                       )
                     )
                   )
@@ -2438,8 +2203,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # A site needs the cause, because only the exporter knows how much a distant site may exceed the objective. A check
-      # counts if it is slow for every exporter for which it passes. Its value is 0. An exporter inside a site cannot see
-      # whether users reach it. It counts only while no exporter outside has a result.
+      # counts if it is slow for every exporter for which it passes. Its value is 0.
       - alert: SiteSlow
         expr: >-
           (
@@ -2470,23 +2234,7 @@ groups:
               )
             )
           )
-          unless on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 0
-          )
+          unless on (namespace, env, environment, team, target_site) site:not_serving
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -2548,7 +2296,8 @@ groups:
             "group by (check)
             (site_certificate_warning_timestamp_seconds{target_site=%q,namespace=%q,env=%q,environment=%q,team=%q} < time())"
             $labels.target_site $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "check"
-            }}{{ if $i }},{{ else }}; checks:{{ end }} {{ $one.Labels.check }}{{ end }}
+            }}{{ if lt $i 3 }}{{ if $i }},{{ else }}; checks:{{ end }} {{ $one.Labels.check }}{{ else if eq $i 3 }}, others{{
+            end }}{{ end }}
           description: >-
             A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal. It may
             be on only one address or one server of a pool. On a standby site, renewal often fails because the name does not
@@ -2863,12 +2612,14 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.scope }}: needs attention{{ range printf "group by (who, is)
+            {{ $labels.scope }}: needs attention{{ with printf "group by (cause, who, is)
             (last_over_time(ha_cause_level_info{service=~'site|site_path|site_check',cause_level!='note',scope=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}[8m]))"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "is" }}; {{
-            with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}{{ end
+            }}
           description: >-
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says
+            what to do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteNeedsAttention.md{{ end }}
           dashboard_url: >-
@@ -2947,6 +2698,16 @@ groups:
             label_join(
               ha_downtime_ratio{exported_service!="",exported_service=~"site|site_path"}
               and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_look_interval_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_look_interval_seconds{exported_service!="",exported_service=~"site|site_path"}
+              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -3042,16 +2803,6 @@ groups:
             label_join(
               ha_last_outage_low_seconds{exported_service!="",exported_service=~"site|site_path"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
-              "service", "", "exported_service"
-            )
-          )
-
-      - record: ha_look_interval_seconds
-        expr: >-
-          max without (exported_service) (
-            label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"site|site_path"}
-              and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -76,7 +76,8 @@ groups:
             $labels.environment $labels.team | query | sortByLabel "holder" }} {{ .Labels.holder }}{{ end }}
           description: >-
             Exporters on different sites see different leaders accept writes, and have done so for more than a minute. What
-            one side writes will be lost. Fence one side first, and choose later which data to keep.
+            one side writes will be lost. Fence one side first, and choose later which data to keep.{{ with query
+            "sentinel:links{runbooks!=''}" }} {{ first . | label "runbooks" }}runbooks/SitesDisagreeOnLeader.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SitesDisagreeOnLeader.md{{ end }}
           dashboard_url: >-
@@ -139,7 +140,8 @@ groups:
           summary: "{{ $labels.site }}: no metrics for {{ $value | humanizeDuration }}"
           description: >-
             Its Prometheus has stopped, or cannot reach this store. The site may be healthy and still send its own alerts.
-            Rules that need the metrics of both sites cannot fire.
+            Rules that need the metrics of both sites cannot fire.{{ with query "sentinel:links{runbooks!=''}" }} {{ first .
+            | label "runbooks" }}runbooks/SiteMetricsStale.md{{ end }}
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/SiteMetricsStale.md{{ end }}
           dashboard_url: >-

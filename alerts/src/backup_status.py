@@ -1,6 +1,7 @@
 """The rules of alerts/backup-status.yml."""
 from between_sites import SILENT_SITES
-from common import (causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed, name_conflict, no_exporter)
+from common import (IS, cause_query, causes, certificate_expiring, declared, exporter_faults, freshness, labels_renamed,
+                    name_conflict, no_exporter, one_cause)
 from floors import needs_attention
 from rule import HEALTH, OVERVIEW, P1, P2, TARGET_SITE, Rule, RuleFile, alert, define, record, threshold
 
@@ -43,9 +44,9 @@ RULES: list[Rule] = [
             $labels.backup | query }} (exit status {{ .Value }}){{ end }}{{ range printf "max by (state)
             (backup_newest_file_state{backup='%s'}) == 1" $labels.backup | query }}{{ if eq .Labels.state "valid"
             }}; the newest file passes its checks, but may be from an earlier run{{ else
-            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}{{ range printf "group by (is)
-            (ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed'})" $labels.backup
-            | query | sortByLabel "is" }}; {{ .Labels.is }}{{ end }}""",
+            }}, the newest file is {{ .Labels.state }}{{ end }}{{ end }}""" + one_cause(cause_query(
+                "ha_cause_level_info{service='backup',scope=%q,cause_alert='BackupFailed',cause!='run_failed'}",
+                arguments="$labels.backup"), IS),
         description="""
             The last run ended with an error, was killed, or left a file that is broken or nearly empty. Older backups may
             be good. The exporter's status page shows the reason, and what to do.""",
@@ -55,7 +56,7 @@ RULES: list[Rule] = [
         "BackupDataMayBeLost", P2, keep="1m",
         why="It does not wait, because the next rotation may delete the last full backup.",
         expr=f'label_replace({declared("BackupDataMayBeLost")}, "backup", "$1", "scope", "(.+)")',
-        summary="{{ $labels.scope }}: data may be lost" + causes("backup", only="shrunk"),
+        summary="{{ $labels.scope }}: data may be lost" + one_cause(causes("backup", only="shrunk")),
         description="""
             Check that the database has its data. If it does not, stop the backup job and its clean-up. If the size is intended,
             the status page has the value for accept_sizes_until or SENTINEL_ACCEPT_SIZES_UNTIL.""",

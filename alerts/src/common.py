@@ -8,21 +8,44 @@ from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFil
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
 AT = 'at {{ (printf "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC'
+# A cause with and without its server: "; pg1: the disk is full".
+WHO_IS, IS = "; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}", "; {{ .Labels.is }}"
 # `true_time` gives slightly different results for one timestamp, because scrapes take time.
 _CLOCK_JITTER_SECONDS = 5
 
 
-def causes(service: str, scope_label: str = "scope", only: str = "", and_those_of: str = "") -> str:
-    """The end of a text: "; pg1: the disk is full" for each cause on the status page.
+def cause_query(*selectors: str, arguments: str, ranked: bool = False) -> str:
+    """A template's pipeline for the causes. ranked: a selector counts only if those before it find nothing."""
+    joined = (" or on () " if ranked else " or ").join(selectors)
+    return f'printf "group by (cause, who, is) ({joined})" {" ".join(arguments for _ in selectors)} | query | sortByLabel "who"'
 
-    only: a pattern for their names. and_those_of: an alert whose causes are quoted whatever their names, if they name a server."""
+
+def one_cause(query: str, text: str = WHO_IS, otherwise: str = "") -> str:
+    """The end of a summary, which has room for one fact. The status page has the others."""
+    fallback = otherwise and "{{ else }}" + otherwise
+    return "{{ with " + query + ' | sortByLabel "cause" }}{{ with first . }}' + text + "{{ end }}" + fallback + "{{ end }}"
+
+
+def all_causes(query: str) -> str:
+    """The end of a sentence in a description."""
+    return "{{ range " + query + " }}" + WHO_IS + "{{ end }}"
+
+
+def causes(service: str, scope_label: str = "scope", only: str = "", and_those_of: str = "") -> str:
+    """The query for the causes on a service's status page.
+
+    only: a pattern for their names. and_those_of: an alert whose causes count whatever their names, if they name a server."""
     matchers = f"service='{service}',scope=%q"
-    selectors = [f"ha_cause_info{{{matchers}" + (f",cause=~'{only}'}}" if only else "}")]
-    if and_those_of:
-        selectors.append(f"ha_cause_level_info{{{matchers},cause_alert='{and_those_of}',who!~'|site .+'}}")
-    scopes = " ".join(f"$labels.{scope_label}" for _ in selectors)
-    return f"""{{{{ range printf "group by (who, is) ({" or ".join(selectors)})" {scopes} | query
-    | sortByLabel "who" }}}}; {{{{ with .Labels.who }}}}{{{{ . }}}}: {{{{ end }}}}{{{{ .Labels.is }}}}{{{{ end }}}}"""
+    named = f"ha_cause_info{{{matchers}" + (f",cause=~'{only}'}}" if only else "}")
+    declaring = f"ha_cause_level_info{{{matchers},cause_alert='{and_those_of}',who!~'|site .+'}}"
+    selectors = [declaring, *([named] if only else [])] if and_those_of else [named]
+    return cause_query(*selectors, arguments=f"$labels.{scope_label}")
+
+
+def first_names(query: str, label: str, before: str, between: str) -> str:
+    """A list in a summary, with at most three values of the label."""
+    return f"""{{{{ range $i, $one := {query} | query | sortByLabel "{label}" }}}}{{{{ if lt $i 3 }}}}{{{{ if $i }}}}{between}{{{{ else
+        }}}}{before}{{{{ end }}}} {{{{ $one.Labels.{label} }}}}{{{{ else if eq $i 3 }}}}{between} others{{{{ end }}}}{{{{ end }}}}"""
 
 
 def declared(name: str, by: str = "scope") -> str:
@@ -376,10 +399,8 @@ def weakened(begin: str, prefix: str, service: str, scope: str, failed_parts: st
             expr=f"""
                 count by (service, scope) ({prefix}:new_weakness:fresh)
                 and on (service, scope) {prefix}:service_up:fresh == 1""",
-            summary=f"""
-                {{{{ $labels.scope }}}}: would no longer survive the loss of{{{{ range $i, $one := printf
-                "{prefix}:new_weakness:fresh{{scope=%q}}" $labels.scope | query | sortByLabel "gone" }}}}{{{{ if $i }}}} or{{{{ end
-                }}}} {{{{ $one.Labels.gone }}}}{{{{ end }}}}""",
+            summary="{{ $labels.scope }}: would no longer survive the loss of"
+            + first_names(f'printf "{prefix}:new_weakness:fresh{{scope=%q}}" $labels.scope', "gone", "", " or"),
             description="""
                 The service is up. But if one of these parts failed now, it would be down or need a manual failover.
                 That is new, or a successor differs from the active server. The status page shows the reason.""",

@@ -3,7 +3,7 @@
 - A lasting fault on the status page raises an alert.
 - What is often down is down.
 """
-from common import declared
+from common import IS, cause_query, declared, one_cause
 from inhibitions import EVENTS
 from rule import FAILOVER, OVERVIEW, P2, TUNED_ALERTS, Alert, Rule, RuleFile, alert, define, record, threshold
 
@@ -78,15 +78,14 @@ def needs_attention(file: RuleFile, begin: str, label: str, covered_by: str = ""
             {firing(f'alertname=~"{covered_by}"')}
             unless on (scope) ALERTS{{alertname="{name}",alertstate="firing"}}
             unless on (scope) ha_cause_level_info{{cause_alert="{name}",cause=~"{never_covered}"}})"""
+    quoted = cause_query(f"last_over_time({faults % (services, ',scope=%q')}[{window}])", arguments="$labels.scope")
     return [alternating, *_unreported_faults(file, name, label, services, by_name, excused), alert(
         name, P2, for_="10m",
         expr=f'label_replace(({condition}) or {file.prefix}:unreported_faults, "{label}", "$1", "scope", "(.+)")',
-        summary=f"""
-            {{{{ $labels.scope }}}}: needs attention{{{{ range printf
-            "group by (who, is) (last_over_time({faults % (services, ",scope=%q")}[{window}]))" $labels.scope | query | sortByLabel "is"
-            }}}}; {{{{ with .Labels.who }}}}{{{{ . }}}}: {{{{ end }}}}{{{{ .Labels.is }}}}{{{{ end }}}}""",
+        summary="{{ $labels.scope }}: needs attention" + one_cause(quoted),
         description="""
-            A fault that no other alert reports persists, or several faults alternate. The status page says what to do.""",
+            A fault that no other alert reports persists, or several faults alternate. The status page lists them, and says what
+            to do.""",
         dashboard=OVERVIEW, of="scope")]
 
 
@@ -134,11 +133,10 @@ def repeated_outages(file: RuleFile, name: str, pages: bool, more_services: str 
             or {begun}))"""
 
 
-def share_and_causes(file: RuleFile, name: str) -> str:
+def share_and_cause(file: RuleFile, name: str) -> str:
     """The end of a summary."""
-    return f"""down for {{{{ $value | humanizePercentage }}}} of the time{{{{ range printf
-        "group by (is) (ha_cause_level_info{{service=~'{file.services}',scope=%q,cause_alert='{name}'}})" $labels.scope | query
-        | sortByLabel "is" }}}}; {{{{ .Labels.is }}}}{{{{ end }}}}"""
+    selector = f"ha_cause_level_info{{service=~'{file.services}',scope=%q,cause_alert='{name}'}}"
+    return "down for {{ $value | humanizePercentage }} of the time" + one_cause(cause_query(selector, arguments="$labels.scope"), IS)
 
 
 def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, str], label: str = "", subject: str = "",
@@ -150,7 +148,7 @@ def often_down(file: RuleFile, name: str, priority: str, covered_by: dict[str, s
         name, priority,
         when=f"several outages of {outages_of} fill about a quarter of ten minutes",
         expr=f'label_replace({share}, "{label}", "$1", "scope", "(.+)")' if label else share,
-        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
+        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_cause(file, name)}",
         description="""
             Outages keep recurring. Each may be short, but together they take about a quarter of the time or more. The status
             page lists them, with their causes where they are known.""",
@@ -163,7 +161,7 @@ def fails_often(file: RuleFile, label: str, covered_by: dict[str, str], subject:
     return alert(
         name, P2,
         expr=f'label_replace({repeated_outages(file, name, pages=False, begins=begins)}, "{label}", "$1", "scope", "(.+)")',
-        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_causes(file, name)}",
+        summary=f"{subject or '{{ $labels.scope }}'}: {share_and_cause(file, name)}",
         description="""
             Outages keep recurring, and have taken more than a twentieth of the time. The status page lists them, with their
             causes where they are known.""",

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from pruning import without_site_probe
 from rewrite import WAS_RENAMED, Rewriter
-from rule import P0, P1, SEVERITIES, TUNED_ALERTS, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
+from rule import P0, P1, P2, SEVERITIES, TUNED_ALERTS, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
 from schedule import MOST_RULES, NORMAL_INTERVAL, SLOW_INTERVAL, TICKET_INTERVAL, Part, parts_of, seconds
 from settings import EXPORTERS, LINKS, Settings
 
@@ -75,7 +75,7 @@ class Compiler:
             labels["job"] = self.settings.jobs[labels["job"]]
         shown = f"?var-scope={{{{ $labels.{alert.of} }}}}" if alert.of else ""
         annotations = {"summary": self._template(alert.summary, queried),
-                       "description": self._template(alert.description, queried),
+                       "description": self._template(alert.description, queried) + self._runbook_in_text(alert),
                        "runbook_url": self._link("runbooks", f"runbooks/{alert.name}.md"),
                        "dashboard_url": self._link("dashboards", f"/d/{alert.dashboard}{shown}"),
                        "status_url": self._link("status", "")}
@@ -85,13 +85,19 @@ class Compiler:
                         {key: value for key, value in durations.items() if value},
                         {key: value for key, value in labels.items() if value}, annotations, frozenset(queried))
 
-    def _link(self, name: str, path: str) -> str:
+    def _runbook_in_text(self, alert: Alert) -> str:
+        """Some receivers, such as ntfy, show only the summary and the description. Only a page is worth a second query of links.yml."""
+        has_address = self.settings.targets or self.settings.links.get("runbooks")
+        needs_link = alert.priority in (P0, P1) or alert.priority == P2 and has_address
+        return self._link("runbooks", f"runbooks/{alert.name}.md", before=" ") if needs_link else ""
+
+    def _link(self, name: str, path: str, before: str = "") -> str:
         """Settings with targets are complete. Otherwise links.yml may have the address, or the link is empty."""
         if address := self.settings.links.get(name):
-            return address + path
+            return before + address + path
         if self.settings.targets:
-            return "" if name == "dashboards" else f"http://{self._exporter_address()}/{path}"
-        return f"""{{{{ with query "sentinel:links{{{name}!=''}}" }}}}{{{{ first . | label "{name}" }}}}{path}{{{{ end }}}}"""
+            return "" if name == "dashboards" else f"{before}http://{self._exporter_address()}/{path}"
+        return f"""{{{{ with query "sentinel:links{{{name}!=''}}" }}}}{before}{{{{ first . | label "{name}" }}}}{path}{{{{ end }}}}"""
 
     def _exporter_address(self) -> str:
         """Of this file's exporter, or of any. Among several it is one that is up, because a lost site takes its own with it."""

@@ -1,6 +1,6 @@
 """The rules of alerts/pihole.yml."""
-from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, no_exporter, rto_missed)
+from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness,
+                    labels_renamed, last_outage, no_exporter, one_cause, rto_missed)
 from floors import failing_again, fails_often, needs_attention, often_down
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Rule, RuleFile, alert, define, record, threshold
 
@@ -18,11 +18,11 @@ MARKER = "pihole_drift_objective_seconds"
 
 
 def cause(alerts: str, label: str = "pihole", of_reason: bool = False) -> str:
-    """The end of a summary: the causes that name one of these alerts. of_reason: only the one in the label `reason`."""
+    """The end of a summary: a cause that names one of these alerts. of_reason: only the one in the label `reason`."""
     matcher, argument = (",cause=%q", " $labels.reason") if of_reason else ("", "")
-    return f"""{{{{ range printf
-        "group by (is, who) (ha_cause_level_info{{service=~'dns|dns_route',scope=%q,cause_alert=~'{alerts}'{matcher}}})"
-        $labels.{label}{argument} | query }}}}: {{{{ .Labels.is }}}}{{{{ with .Labels.who }}}} ({{{{ . }}}}){{{{ end }}}}{{{{ end }}}}"""
+    selector = f"ha_cause_level_info{{service=~'dns|dns_route',scope=%q,cause_alert=~'{alerts}'{matcher}}}"
+    return one_cause(cause_query(selector, arguments=f"$labels.{label}{argument}"),
+                     ": {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}")
 
 
 RULES: list[Rule] = [

@@ -1,8 +1,8 @@
 """The rules of alerts/postgres-ha.yml."""
 from between_sites import LINK_DOWN, SILENT_LEADERS, behind_link
-from common import (AT, causes, certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness,
-                    labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
-                    with_failed_machine, young_exporters)
+from common import (AT, IS, all_causes, cause_query, causes, certificate_expiring, declared, event_window, exporter_down,
+                    exporter_faults, freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared,
+                    one_cause, open_outage, rto_missed, weakened, with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import POSTGRES_DOWN, POSTGRES_PARTS
 from rule import (FAILOVER, HEALTH, ON_SITE, OVERVIEW, P0, P1, P2, P3, TARGET_SITE, Rule, RuleFile, alert, define, in_words,
@@ -17,26 +17,34 @@ README.md explains the conventions, and runbooks/ALERT.md what to do.
 # A series that this exporter always has, and no other.
 MARKER = "postgres_ha_replication_lag_objective_seconds"
 
-CAUSES = causes("postgres")
+# What a member's poll has met, and the faults that explain an outage better than that.
+FAILED_POLLS = "denied|failing|full|limited|refused|silent|starting|unreachable"
+ROOT_CAUSES = ("commits|disk_full|etcd_(silent|stuck|without_majority)|new_sessions|read_only|shut_down|site_silent"
+               "|synchronous_standby|transaction_ids")
+
+
+def deciding_cause(*patterns: str, otherwise: str = "") -> str:
+    """The end of a summary: a cause of the first pattern that has one."""
+    selectors = (f"ha_cause_info{{service='postgres',scope=%q,cause=~'{pattern}'}}" for pattern in patterns)
+    return one_cause(cause_query(*selectors, arguments="$labels.scope", ranked=True), otherwise=otherwise)
 
 
 def _quoted(name: str, matchers: str, others: str, labels: str) -> str:
-    """A query for the causes that declare the alert `name`, and for those of other alerts whose names match `others`."""
+    """A query for the causes that declare the alert `name`, or else for those of other alerts whose names match `others`."""
     selectors = [f"ha_cause_level_info{{service='postgres',scope=%q,cause_alert=~'{name}'{matchers}}}"]
     if others:
         selectors.append(f"ha_cause_info{{service='postgres',scope=%q,cause=~'{others}'{matchers}}}")
-    return f"""printf "group by (who, is) ({" or ".join(selectors)})" {" ".join(labels for _ in selectors)} | query"""
+    return cause_query(*selectors, arguments=labels, ranked=True)
 
 
-def cluster_causes(name: str, matchers: str = "", others: str = "", label: str = "pg_cluster") -> str:
+def cluster_cause(name: str, matchers: str = "", others: str = "", label: str = "pg_cluster") -> str:
     """The end of a summary. `matchers` leave out the causes that would only repeat it."""
-    query = _quoted(name, matchers and "," + matchers, others, f"$labels.{label}")
-    return "{{ range " + query + ' | sortByLabel "who" }}; {{ with .Labels.who }}{{ . }}: {{ end }}{{ .Labels.is }}{{ end }}'
+    return one_cause(_quoted(name, matchers and "," + matchers, others, f"$labels.{label}"))
 
 
-def member_causes(name: str, others: str = "") -> str:
+def member_cause(name: str, others: str = "") -> str:
     """The same for the causes that concern the member of the alert."""
-    return "{{ range " + _quoted(name, ",who=%q", others, "$labels.pg_cluster $labels.member") + " }}; {{ .Labels.is }}{{ end }}"
+    return one_cause(_quoted(name, ",who=%q", others, "$labels.pg_cluster $labels.member"), IS)
 
 
 def members_with(cause: str) -> str:
@@ -62,17 +70,20 @@ def of_failover(metric: str, words: str) -> str:
     | query }}}}; {words} {{{{ .Value | humanizeDuration }}}}{{{{ end }}}}"""
 
 
+def blocker(label: str = "pg_cluster", condition: str = "", otherwise: str = "") -> str:
+    """The end of a summary: the transaction at the head of a lock queue. condition: a further series of the cluster that it needs."""
+    query = f'"topk(1, postgres_ha_lock_blocker_pid{{pg_cluster=%q}}){condition and " and on () " + condition}"'
+    return "{{ range printf " + query + f" $labels.{label}" * query.count("%q") + """ | query }}; {{ if .Value }}pid {{
+        printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction {{ end }}holds a
+        lock{{ range printf "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q})" .Labels.pg_cluster
+        .Labels.member | query }} ({{ .Value | humanizeDuration }} old){{ end }}{{ else }}""" + otherwise + "{{ end }}"
+
+
 # Begins the text for an exporter that monitors only standbys, if none of them accepts connections.
 IF_STANDBYS_ARE_DOWN = """{{ if printf "postgres_ha_leader_elsewhere{pg_cluster=%q} == 1 unless on (pg_cluster)
     postgres_ha_member_state{state!~'refused|timeout|unreachable|starting'} == 1" $labels.scope | query }}"""
 
-# The transaction at the head of a lock queue.
-BLOCKER = """{{ range printf "topk(1, postgres_ha_lock_blocker_pid{pg_cluster=%q})" $labels.pg_cluster | query }}; {{ if
-    .Value }}pid {{ printf "%.0f" .Value }} of {{ .Labels.application }}, {{ .Labels.state }}, {{ else }}a prepared transaction
-    {{ end }}holds a lock{{ range printf "max(postgres_ha_lock_blocker_transaction_seconds{pg_cluster=%q,member=%q})"
-    .Labels.pg_cluster .Labels.member | query }} ({{ .Value | humanizeDuration }} old){{ end }}{{ end }}"""
-
-SUCCESSORS = """printf "group by (who) (ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
+SUCCESSORS = """printf "topk(1, ha_cause_info{service='postgres',cause='only_by_hand',scope=%q})" $labels.scope | query"""
 
 # The kinds of target that an exporter reports as silent.
 SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
@@ -189,11 +200,11 @@ RULES: list[Rule] = [
             > on (scope) group_left () postgres:promotion_patience_seconds
             unless on (scope) postgres:planned_outage >= time()
             unless on (scope) postgres:behind_link""",
-        summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}" + CAUSES
-        + BLOCKER.replace("$labels.pg_cluster", "$labels.scope"),
+        summary="{{ $labels.scope }}: no writable member for {{ $value | humanizeDuration }}"
+        + blocker("scope", "ha_cause_info{scope=%q,cause='lock_queue'}", otherwise=deciding_cause(ROOT_CAUSES, FAILED_POLLS, ".+")),
         description="""
-            All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names. Without
-            one, read PostgreSQL's log.""",
+            All writes fail, and the time that is allowed for a recovery has passed""" + all_causes(causes("postgres")) + """.
+            Fix the cause that the summary names. Without one, read PostgreSQL's log.""",
         dashboard=FAILOVER, of="scope"),
 
     record(
@@ -268,9 +279,10 @@ RULES: list[Rule] = [
         expr="postgres:split_brain_seconds:recent unless on (scope) postgres:one_leader",
         summary="""
             {{ $labels.scope }}: two members accepted writes at the same time, for at least {{ $value |
-            humanizeDuration }} of the last five minutes""" + CAUSES,
+            humanizeDuration }} of the last five minutes""",
         description="""
-            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster.
+            SQL polls prove it: one member accepted writes, then the other, then the first again, in the same
+            cluster""" + all_causes(causes("postgres")) + """.
             Their histories have diverged, and the commits of one side will be lost. The runbook explains which side to
             fence, and how to save its data.""",
         dashboard=FAILOVER, of="scope"),
@@ -341,7 +353,7 @@ RULES: list[Rule] = [
             unless on (scope) postgres:write_route_wrong_role_seconds:increase3m""",
         summary="""
             {{ $labels.scope }}: clients have been unable to reach the leader for {{ $value | humanizeDuration }}"""
-        + cluster_causes("PostgresWriteRoute.+", "cause!='write_port_astray'", others="pooler_unreadable", label="scope"),
+        + cluster_cause("PostgresWriteRoute.+", "cause!='write_port_astray'", others="pooler_unreadable", label="scope"),
         description="""
             A member accepts writes, but new sessions through the write port fail. The database is up, and the route to
             it is down. Check the proxy or pooler at that port.""",
@@ -378,10 +390,11 @@ RULES: list[Rule] = [
         expr="""
             max by (pg_cluster) (fresh(postgres_ha_clients_blocked_seconds)) >= scalar(postgres:blocked_clients_seconds)""",
         summary="{{ $labels.pg_cluster }}: clients have waited or failed for {{ $value | humanizeDuration }}"
-        + cluster_causes("PostgresClientsBlocked", others="lock_queue|pool_exhausted") + BLOCKER,
+        + blocker(otherwise=cluster_cause("PostgresClientsBlocked", others="lock_queue|pool_exhausted")),
         description="""
             The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
-            identity. The exporter's status page shows the details and what to do.""",
+            identity""" + all_causes(causes("postgres", "pg_cluster")) + """.
+            The exporter's status page shows the details and what to do.""",
         dashboard=HEALTH, of="pg_cluster", covered_by={"PostgresNoLeader|PostgresWriteRouteDown": "pg_cluster"}),
 
     define("postgres:read_ports", 'group by (pg_cluster, target_site) (postgres_ha_route_state_seconds_total{route="ro"})'),
@@ -486,7 +499,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site, member) postgres:delayed_on_purpose
             unless on (pg_cluster) postgres:leader_out_of_reach""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizeDuration }} behind the leader"
-        + member_causes("PostgresReplicationLag", others="lower_limits"),
+        + member_cause("PostgresReplicationLag", others="lower_limits"),
         description="""
             What this standby""" + ON_SITE + """ has replayed is older than the objective allows.
             Reads from it are outdated, and a failover to it would lose writes or take long. Check whether it
@@ -579,7 +592,7 @@ RULES: list[Rule] = [
         when="no standby could be promoted for 2 minutes",
         expr="postgres:failover_candidates:fresh == 0",
         summary="{{ $labels.pg_cluster }}: no standby" + ON_SITE + " can be promoted"
-        + cluster_causes("PostgresNoFailoverCandidate", "who!=''"),
+        + cluster_cause("PostgresNoFailoverCandidate", "who!=''"),
         description="""
             The cluster is up, but if the leader failed now, no standby on its site could replace it. Each is down, disconnected,
             too far behind, or not eligible. The status page shows the reason.""",
@@ -600,7 +613,7 @@ RULES: list[Rule] = [
         summary="""
             {{ $labels.pg_cluster }}: {{ $value }} {{ if eq $value 1.0 }}member is{{ else }}members are{{ end }}
             missing""" + ON_SITE
-        + cluster_causes("PostgresStandbyMissing", "who!~'|site .+'", others="diverged|data_old"),
+        + cluster_cause("PostgresStandbyMissing", "who!~'|site .+'", others="diverged|data_old"),
         description="""
             Fewer members than expected respond, follow the leader and share its history. Find out which member is missing, and
             why it does not follow.""",
@@ -693,7 +706,7 @@ RULES: list[Rule] = [
         when="a standby has refused new sessions for 90 s",
         expr="postgres:canary_up:fresh == 0 and on (pg_cluster, member) postgres:refusing_standbys",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: this standby refuses new sessions"
-        + member_causes("PostgresSessionsRefused"),
+        + member_cause("PostgresSessionsRefused"),
         description="""
             Its open sessions work, so a health check that keeps its session does not notice this. New readers fail, and so would
             all clients after a failover to it. Read the error in its log.""",
@@ -706,10 +719,8 @@ RULES: list[Rule] = [
             and on (pg_cluster, target_site, member) postgres:canary_up:fresh == 0
             and on (pg_cluster, target_site, member) postgres:member_up:fresh == 1
             unless on (pg_cluster, member) postgres:refusing_standbys""",
-        summary="""
-            {{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail (the last one after {{ $value |
-            humanizeDuration }}), existing ones are unaffected"""
-        + member_causes("PostgresHungPostmaster", others="new_sessions"),
+        summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: new sessions fail"
+        + member_cause("PostgresHungPostmaster", others="new_sessions"),
         description="""
             The server responds to existing sessions but accepts no new ones. A health check that keeps its session does not
             notice this. Try to open a new session yourself.""",
@@ -742,7 +753,7 @@ RULES: list[Rule] = [
             )
             unless on (pg_cluster, target_site) postgres_ha_etcd_alarms > 0""",
         summary="{{ $labels.pg_cluster }}: etcd" + ON_SITE + " has no quorum"
-        + cluster_causes("PostgresDcsWithoutQuorum", "who=''"),
+        + cluster_cause("PostgresDcsWithoutQuorum", "who=''"),
         description="""
             No etcd member can commit: a majority is down, or none responds. Unless failsafe_mode is on, Patroni's leader
             steps down after about ttl seconds. No member can be promoted until etcd is back.
@@ -815,7 +826,7 @@ RULES: list[Rule] = [
             )""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: {{ $value | humanizePercentage }} of the connections are
-            in use""" + cluster_causes("PostgresConnectionsNearLimit", "cause!='many_connections'", others="logins_refused"),
+            in use""" + cluster_cause("PostgresConnectionsNearLimit", "cause!='many_connections'", others="logins_refused"),
         description="""
             Reserved connections do not count. At 100 % clients get "too many clients". Find out which application
             holds them, and in which state.""",
@@ -938,7 +949,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, target_site, member) postgres_ha_lock_queue_seconds < scalar(postgres:blocked_clients_seconds)""",
         summary="""
             {{ $labels.pg_cluster }}/{{ $labels.member }}: a transaction has been open for {{ $value |
-            humanizeDuration }}""" + BLOCKER,
+            humanizeDuration }}""" + blocker(),
         description="""
             While it is open, VACUUM removes no row that has died since, tables bloat, and its locks remain.
             Usually a session is idle in transaction, or a prepared transaction was never committed. Find its owner
@@ -1024,9 +1035,10 @@ RULES: list[Rule] = [
         summary="{{ $labels.scope }}: " + IF_STANDBYS_ARE_DOWN + """the standby is down{{ else }}unknown state
             of{{ range $i, $unknown := printf "postgres:without_verdict{scope=%q}" $labels.scope |
             query | sortByLabel "service" }}{{ if $i }} and{{ end }} {{ $unknown.Labels.service |
-            reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read port" }}{{ end }}{{ end }}{{ range printf
-            "postgres:unseen_members:count{pg_cluster=%q}" $labels.scope | query | sortByLabel "state" }}; {{ .Value }}
-            {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state }}{{ end }}""" + CAUSES,
+            reReplaceAll "postgres_rw" "the write port" | reReplaceAll "postgres_ro" "the read port" }}{{ end }}{{ end }}"""
+        + deciding_cause(FAILED_POLLS, ".+", otherwise="""{{ range printf "postgres:unseen_members:count{pg_cluster=%q}" $labels.scope
+            | query | sortByLabel "state" }}; {{ .Value }} {{ if eq .Value 1.0 }}member{{ else }}members{{ end }} {{ .Labels.state
+            }}{{ end }}"""),
         description=IF_STANDBYS_ARE_DOWN + """The exporter monitors only standbys, and none accepts its connections. Check on the
             standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would not notice a failure.
             The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
@@ -1039,7 +1051,7 @@ RULES: list[Rule] = [
         why="One exporter is enough, because lag and loss are known only to an exporter that polls both sites.",
         expr="postgres:unmonitored_sites",
         summary="{{ $labels.pg_cluster }}: an exporter cannot poll the servers of site {{ $labels.target_site }}"
-        + cluster_causes("PostgresSiteNotMonitored"),
+        + cluster_cause("PostgresSiteNotMonitored"),
         description="""
             Their lag or failure may go unnoticed. Each server needs an address that no other site uses, and that the
             exporters of all sites can reach. The status page says what to do.""",
@@ -1132,7 +1144,7 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) {members_with('cause="details_hidden",cause_level="note"')}
             unless on (pg_cluster, target_site, member) postgres_ha_connections""",
         summary="{{ $labels.pg_cluster }}/{{ $labels.member }}: responds, but the exporter cannot read its statistics"
-        + member_causes("PostgresDetailsHidden"),
+        + member_cause("PostgresDetailsHidden"),
         description="""
             Leader, outages and lag are monitored, but some alerts cannot fire for this member. The status page shows the
             error.""",
@@ -1191,11 +1203,10 @@ RULES: list[Rule] = [
               max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h]))
             < scalar(postgres:event_window_seconds)""",
         summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT
-        + of_failover("ha_change_outage_seconds", "downtime") + of_failover("ha_change_lost_seconds", "estimated loss of writes")
-        + causes("postgres", only="demoted"),
+        + of_failover("ha_change_outage_seconds", "downtime") + of_failover("ha_change_lost_seconds", "estimated loss of writes"),
         description="""
-            The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows
-            the new one.""",
+            The leader has changed, and no planned switchover was observed""" + all_causes(causes("postgres", only="demoted")) + """.
+            Find out why, and whether the old leader follows the new one.""",
         dashboard=FAILOVER, of="scope"),
     alert(
         "PostgresLeaderCrashing", P2, labels={"pg_cluster": "{{ $labels.scope }}"},
@@ -1309,7 +1320,8 @@ RULES: list[Rule] = [
                 "split_brain": " (split brain)", "older_data": " (older data came back)"}) + """{{
             range printf "postgres:lost_seconds:missed{pg_cluster=%q,kind=%q}" $labels.pg_cluster $labels.kind |
             query }}, {{ .Value | humanizeDuration }} of writes and more than the objective allows{{ end }}{{ else }}data is
-            missing""" + cluster_causes("PostgresDataLost", "cause!='writes_lost'") + "{{ end }}",
+            missing""" + one_cause(_quoted("PostgresDataLost", ",cause=%q", "", "$labels.pg_cluster $labels.kind"))
+        + "{{ end }}",
         description="""
             A former leader, a standby, the previous volume or a backup may have the only copy. Do not start, rewind, clone or
             replace any of them before you have saved its data, as the runbook describes.""",
@@ -1318,7 +1330,7 @@ RULES: list[Rule] = [
         "PostgresDataMayBeLost", P2, keep="1m", labels={"pg_cluster": "{{ $labels.scope }}"},
         why="It does not wait, because the next rotation of the backups may remove the last copy.",
         expr=declared("PostgresDataMayBeLost"),
-        summary="{{ $labels.scope }}: data may be lost" + cluster_causes("PostgresDataMayBeLost", label="scope"),
+        summary="{{ $labels.scope }}: data may be lost" + cluster_cause("PostgresDataMayBeLost", label="scope"),
         description="""
             The exporter cannot tell whether that is intended. Keep the backups until the data's owner has confirmed it. The
             status page has the sizes, and the setting that ends this alert.""",

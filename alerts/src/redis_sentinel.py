@@ -2,9 +2,9 @@
 from dataclasses import replace
 
 from between_sites import CHECKS_PASS, LINK_DOWN, SERVERS_RESPOND, behind_link
-from common import (AT, causes, certificate_expiring, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    last_outage, name_conflict, no_exporter, nothing_shared, open_outage, rto_missed, weakened,
-                    with_failed_machine, young_exporters)
+from common import (AT, IS, all_causes, cause_query, causes, certificate_expiring, event_window, exporter_down, exporter_faults,
+                    freshness, labels_renamed, last_outage, name_conflict, no_exporter, nothing_shared, one_cause, open_outage,
+                    rto_missed, weakened, with_failed_machine, young_exporters)
 from floors import failing_again, fails_often, needs_attention, often_down
 from inhibitions import REDIS_DOWN, REDIS_PARTS
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE, Alert, Rule, RuleFile, alert, define,
@@ -47,7 +47,7 @@ def _by_sentinel(series: str) -> str:
 
 def _causes_of(alert_name: str, and_named: str = "") -> str:
     """Quotes the causes that declare this alert, and those of other alerts whose names match `and_named`."""
-    return causes("redis", "master_name", and_named or "none", and_those_of=alert_name)
+    return all_causes(causes("redis", "master_name", and_named, and_those_of=alert_name))
 
 
 def _nodes_with(cause: str = "", alert_name: str = "") -> str:
@@ -59,9 +59,9 @@ def _nodes_with(cause: str = "", alert_name: str = "") -> str:
 
 
 def _observed(alert_name: str) -> str:
-    """The end of a summary on one node: the texts of its causes that declare this alert."""
-    query = f"group by (is) (ha_cause_level_info{{scope=%q,who=%q,cause_alert='{alert_name}'}})"
-    return '{{ range printf "' + query + '" $labels.master_name $labels.node | query | sortByLabel "is" }}; {{ .Labels.is }}{{ end }}'
+    """The end of a summary on one node: the text of its cause that declares this alert."""
+    selector = f"ha_cause_level_info{{scope=%q,who=%q,cause_alert='{alert_name}'}}"
+    return one_cause(cause_query(selector, arguments="$labels.master_name $labels.node"), IS)
 
 
 def _measured(series: str, words: str) -> str:
@@ -71,10 +71,6 @@ def _measured(series: str, words: str) -> str:
     return ('{{ range printf "' + query + '" $labels.scope $labels.to | query }} ' + words
             + " {{ .Value | humanizeDuration }}.{{ end }}")
 
-
-MEMORY_RATIO = f"""(
-    {_by_node('redis_sentinel_node_memory_used_bytes')}
-    / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0))"""
 
 RULES: list[Rule] = [
     freshness("redis"),
@@ -189,7 +185,8 @@ RULES: list[Rule] = [
         summary="""
             {{ $labels.scope }}: {{ if printf "ha_cause_info{service='redis',scope=%q,cause=~'""" + NEW_CLIENTS + """'}"
             $labels.scope | query }}new clients have failed{{ else }}no writable master{{ end }} for {{ $value |
-            humanizeDuration }}""",
+            humanizeDuration }}""" + one_cause(cause_query(
+                "ha_cause_level_info{scope=%q,cause_alert='RedisNoMaster'}", arguments="$labels.scope")),
         description="""
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
             sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
@@ -216,7 +213,7 @@ RULES: list[Rule] = [
             and on (service, scope) redis:route_up:fresh == 0
             unless on (scope) redis:service_up:fresh == 0""",
         summary="{{ $labels.scope }}: clients have been unable to reach the master for {{ $value | humanizeDuration }}",
-        description="The master is not down, but new connections fail at the address that clients use" + causes("redis_rw")
+        description="The master is not down, but new connections fail at the address that clients use" + all_causes(causes("redis_rw"))
         + ". Repair that route, or point the clients at the master.",
         dashboard=FAILOVER, of="scope", covered_by=AWAITED),
 
@@ -255,7 +252,7 @@ RULES: list[Rule] = [
             {{ $labels.scope }}: two masters accepted writes at the same time, for at least {{ $value | humanizeDuration
             }}""",
         description="""
-            This is longer than an orderly change of master takes""" + causes("redis") + """.
+            This is longer than an orderly change of master takes""" + all_causes(causes("redis")) + """.
             The network may be partitioned, or a former master may have returned. Writes to the second master will be lost. The
             runbook explains how to stop and save them.""",
         dashboard=FAILOVER, of="scope"),
@@ -266,12 +263,13 @@ RULES: list[Rule] = [
         why="One exporter that sees a contradiction proves it.",
         expr="max by (master_name) (fresh(redis_sentinel_master_addresses)) > 1",
         summary="{{ $labels.master_name }}: the Sentinels send clients to {{ $value }} different masters"
-        + _causes_of("RedisSentinelsDisagree"),
+        + one_cause(causes("redis", "master_name", and_those_of="RedisSentinelsDisagree")),
         description="""
             In a failover they disagree for a second or two; this has lasted longer. Clients write to the master
             that their Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each
             other, or were configured separately. If one only names a loopback address, its clients fail instead.
-            Compare SENTINEL MASTER on each. If both masters accept writes, follow RedisSplitBrain first.""",
+            Compare SENTINEL MASTER on each""" + _causes_of("RedisSentinelsDisagree") + """.
+            If both masters accept writes, follow RedisSplitBrain first.""",
         dashboard=FAILOVER, of="master_name"),
 
     define(
@@ -299,8 +297,8 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_blocked:fresh{reason="pause"}""",
         summary="""
             {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
-            (""" + OBSTACLE + """)" $labels.master_name | query }}{{ range . }} {{ .Labels.is
-            }}{{ end }}{{ else }}{{ range printf "redis:failover_blocked:fresh{master_name='%s'}"
+            (""" + OBSTACLE + """)" $labels.master_name | query }} {{ sortByLabel "is" . | first | label "is"
+            }}{{ else }}{{ range printf "topk(1, redis:failover_blocked:fresh{master_name='%s'})"
             $labels.master_name | query }} {{ .Labels.reason }}{{ end }}{{ end }}""",
         description="""
             If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports"""
@@ -364,9 +362,9 @@ RULES: list[Rule] = [
             unless on (master_name) redis:failover_possible:fresh == 0""",
         summary="""
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}replica is{{ else }}replicas are{{ end }}
-            missing""" + causes("redis", "master_name", "no_replica_left"),
+            missing""" + one_cause(causes("redis", "master_name", "no_replica_left")),
         description="""
-            Fewer replicas than expected respond and are connected to the master""" + causes("redis", "master_name") + """.
+            Fewer replicas than expected respond and are connected to the master""" + all_causes(causes("redis", "master_name")) + """.
             Find out which one is missing, and
             whether it is down, is loading its data, or cannot replicate.""",
         dashboard=HEALTH, of="master_name"),
@@ -535,7 +533,7 @@ RULES: list[Rule] = [
             humanize }} times in the last three minutes""",
         description="""
             OOM: it has reached its memory limit and may not evict anything. NOREPLICAS: fewer replicas follow it
-            than min-replicas-to-write requires""" + causes("redis", "master_name")
+            than min-replicas-to-write requires""" + all_causes(causes("redis", "master_name"))
         + ". Find out what has grown, or why the replicas are not connected.",
         dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
@@ -673,15 +671,20 @@ RULES: list[Rule] = [
             Switch it on with CONFIG SET, without a restart, or for a cache set persistence: none (SENTINEL_PERSISTENCE=none).""",
         dashboard=HEALTH, of="master_name"),
 
+    record(
+        "redis:memory:ratio",
+        expr=f"""
+            {_by_node('redis_sentinel_node_memory_used_bytes')}
+            / on (master_name, node) ({_by_node('redis_sentinel_node_memory_max_bytes')} > 0)"""),
     alert(
         "RedisMemoryNearLimit", P2, for_="5m",
         why="A cache that evicts keys is meant to be full. Data that is declared to last must not be evicted, even in a short burst.",
         expr=f"""
-            {MEMORY_RATIO} > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
+            redis:memory:ratio > on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)
             unless on (master_name, node) (
               {_by_node('redis_sentinel_node_memory_evicts')} == 1
               unless on (master_name) redis_sentinel_expected_persistence{{kind!="none"}} == 1)
-            or {MEMORY_RATIO} and on (master_name, node) {_nodes_with("evicted")}""",
+            or redis:memory:ratio and on (master_name, node) {_nodes_with("evicted")}""",
         summary="""
             {{ $labels.master_name }}/{{ $labels.node }}: uses {{ $value | humanizePercentage }} of its memory
             limit""",
@@ -691,7 +694,7 @@ RULES: list[Rule] = [
         + _causes_of("RedisMemoryNearLimit", "memory") + ".",
         dashboard=HEALTH, of="master_name", covered_by=DURING_OUTAGE),
 
-    define(
+    record(
         "redis:clients:ratio",
         expr=f"""
             {_by_node('redis_sentinel_node_connected_clients')}
@@ -769,7 +772,7 @@ RULES: list[Rule] = [
             $labels.service "redis_rw" }}route to the {{ end }}master is unknown, although an exporter polls it every {{ $value |
             humanizeDuration }}{{ end }}""",
         description="""
-            The exporter runs, but would not notice a failure""" + causes("redis") + """.
+            The exporter runs, but would not notice a failure""" + all_causes(causes("redis")) + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
         dashboard=OVERVIEW, of="scope", covered_by=AWAITED),
 

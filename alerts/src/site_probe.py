@@ -2,8 +2,9 @@
 from collections.abc import Callable
 
 from between_sites import SERVERS_RESPOND, SILENT_SITES, SITE_UP, UNREACHED
-from common import (certificate_expiring, declared, event_window, exporter_down, exporter_faults, freshness, labels_renamed,
-                    name_conflict, no_exporter, nothing_shared, reportable_outage, reported_outage)
+from common import (cause_query, certificate_expiring, declared, event_window, exporter_down, exporter_faults, first_names,
+                    freshness, labels_renamed, name_conflict, no_exporter, nothing_shared, one_cause, reportable_outage,
+                    reported_outage)
 from floors import counted_downtime, failing_again, fails_often, needs_attention, often_down, repeated_outages
 from inhibitions import DATABASE_FAILS, SERVICE_DOWN
 from rule import (FAILOVER, FOR_ALERTMANAGER, HEALTH, OVERVIEW, P0, P1, P2, TARGET_SITE,
@@ -49,8 +50,8 @@ PROVIDER_CAUSE = '''{{ with printf "site_check_cause_info{target_site=%q,check='
 # The series on repeated outages have one label for what the alerts name with others.
 CHECK_SCOPE, SITE_SCOPE, TUNNEL_SCOPE = "([^/]+)/(.+)", "(.+?)(/public)?", "tunnel to (.+)"
 BEYOND_THRESHOLDS = "site:beyond_thresholds"
-FOR_PAGE = f"site:lowest_downtime > scalar(site:often_down_ratio) and on (service, scope) {BEYOND_THRESHOLDS}"
-FOR_TICKET = f"site:lowest_downtime > scalar(site:failure_ratio) and on (service, scope) {BEYOND_THRESHOLDS}"
+FOR_PAGE = "site:lowest_downtime > scalar(site:often_down_ratio)"
+FOR_TICKET = "site:lowest_downtime > scalar(site:failure_ratio)"
 # The end of a summary. The value is a share only while outages keep recurring.
 SHARE = "{{ if gt $value 0.0 }} {{ $value | humanizePercentage }} of the time{{ end }}"
 
@@ -132,7 +133,7 @@ RULES: list[Rule] = [
     record(
         "site:lowest_downtime", stays_true=True,
         why="The lowest share counts, because an exporter may have network problems of its own.",
-        expr=f"min by (service, scope) ({counted_downtime('site.*', INSIDE)})"),
+        expr=f"min by (service, scope) ({counted_downtime('site.*', INSIDE)}) and {BEYOND_THRESHOLDS}"),
 
     # Faults that were measured.
 
@@ -336,8 +337,8 @@ RULES: list[Rule] = [
             or on () min(site:outage_seconds) > on () group_left (answers) site:all_down_patience_seconds""",
         summary="""
             {{ if query "site:up:fresh == 1" }}No site served the public name; still down:{{ else }}No site serves the
-            public name:{{ end }}{{ range query "site:up:fresh == 0" | sortByLabel "target_site" }} {{
-            .Labels.target_site }}""" + why_down(".Labels.target_site") + "{{ end }}",
+            public name:{{ end }}{{ range $i, $site := query "site:up:fresh == 0" | sortByLabel "target_site" }} {{
+            .Labels.target_site }}{{ if lt $i 2 }}""" + why_down(".Labels.target_site") + "{{ end }}{{ end }}",
         description="""
             {{ if query "site:up:fresh == 1" }}Users are served again as soon as DNS sends them to the site that is up.
             {{ else }}Every site fails, even at its own address. Users get errors, and DNS has nowhere to send them. {{
@@ -428,9 +429,9 @@ RULES: list[Rule] = [
                 unless on () max by (scope) (ha_service_up{service="postgres"}) == 0))""",
         summary="""
             No client reaches the public service.{{ range query "topk(1, site:active_down:fresh)" }} Users are sent to {{
-            .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + """.{{ else }}{{ range query "group by (who, is)
-            (ha_cause_info{service='site',scope='all',who!=''})" | sortByLabel "who" }} {{ .Labels.who }}: {{ .Labels.is
-            }}.{{ end }}{{ end }}""",
+            .Labels.target_site }}, which is down""" + why_down(".Labels.target_site") + ".{{ else }}"
+        + one_cause(cause_query("ha_cause_info{service='site',scope='all',who!=''}", arguments=""),
+                    " {{ .Labels.who }}: {{ .Labels.is }}.") + "{{ end }}",
         description="""
             The site that should be active is up, but no resolver sends its clients to an address that serves them.
             Check the DNS record of the public name first.""",
@@ -476,12 +477,13 @@ RULES: list[Rule] = [
             Clients of other resolvers are served. This resolver returns another address for the public name, or none,
             so its clients cannot reach the service. Look for a local record or a blocklist entry, and empty its cache.""",
         dashboard=FAILOVER),
+    record("site:not_serving", "site:up == 0", why="For the alerts on a site's parts, which do not fit into the group of site:up:fresh."),
     alert(
         "SiteAddressDown", P1, for_="2m", site=TARGET_SITE,
         when="one address of a site has been down for 2 minutes",
         expr="""
             max by (target_site, address) (fresh(site_address_up)) == 0
-            unless on (target_site) site:up == 0""",
+            unless on (target_site) site:not_serving""",
         summary="{{ $labels.target_site }}: its address {{ $labels.address }} does not serve users, and another one does"
         + why_some_fail("$labels.address"),
         description="""
@@ -501,7 +503,7 @@ RULES: list[Rule] = [
               or min by (target_site) (site_failure_low_ratio)
             )
             and on (target_site) min by (target_site) (fresh(site_failure_low_ratio)) > scalar(site:failure_ratio)
-            unless on (target_site) site:up == 0
+            unless on (target_site) site:not_serving
             unless on (target_site) (
               label_replace(
                 min by (scope) (ha_since_last_failure_seconds{service="site_check",scope=~".+/public"})
@@ -542,7 +544,7 @@ RULES: list[Rule] = [
                 unless on (target_site, check) (
                   site_check_up == 1 unless on (job, instance, target_site, check) site_check_cause_info{cause="slow"})
             )
-            unless on (target_site) site:up == 0""",
+            unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ if $labels.check }}{{ $labels.check }} is slow" + CHECK_CAUSE
         + "{{ else }}users wait {{ $value | humanizeDuration }} for a response{{ end }}",
         description="""
@@ -555,7 +557,7 @@ RULES: list[Rule] = [
         why="The provider checks another URL than the one that users need. That matters only if another site could serve them.",
         expr="""
             max by (target_site) (site_check_up{check="provider"}) == 1
-            and on (target_site) site:up == 0
+            and on (target_site) site:not_serving
             and on () site:up == 1""",
         summary="{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider",
         description="""
@@ -597,9 +599,8 @@ RULES: list[Rule] = [
               < on () group_left () max(site_certificate_objective_seconds)
               unless on (target_site) site_certificate_warning_timestamp_seconds""",
         summary=AT_SITE + """{{ if lt $value 0.0 }}a certificate has expired{{ else }}a certificate expires in {{ $value |
-            humanizeDuration }}{{ end }}{{ range $i, $one := printf "group by (check) (site:overdue_certificates{target_site=%q})"
-            $labels.target_site | query | sortByLabel "check" }}{{ if $i }},{{ else }}; checks:{{ end }} {{ $one.Labels.check
-            }}{{ end }}""",
+            humanizeDuration }}{{ end }}""" + first_names(
+                'printf "group by (check) (site:overdue_certificates{target_site=%q})" $labels.target_site', "check", "; checks:", ","),
         description="""
             A certificate that was seen in the last ten minutes, or another one in its chain, is overdue for renewal. It
             may be on only one address or one server of a pool. On a standby site, renewal often fails because the name
@@ -639,7 +640,7 @@ RULES: list[Rule] = [
               site:check_often_down:ratio
               or max by (target_site, check) (fresh(site_check_up)) == 0 and on (target_site, check) site_check_pages
             )
-            unless on (target_site) site:up == 0""",
+            unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + CHECK_CAUSE,
         description="""
             A check that is marked to page fails for every exporter that can judge it.
@@ -662,7 +663,7 @@ RULES: list[Rule] = [
               or 0 * max by (target_site, check) (fresh(site_check_cause_info{{cause="address_fails"}}))
             )
             unless on (target_site, check) site_check_cause_info{{cause=~"tunnel_down|tunnel_mtu"}}
-            unless on (target_site) site:up == 0""",
+            unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
@@ -677,10 +678,10 @@ RULES: list[Rule] = [
             {FOR_TICKET} or label_replace(
               min by (scope) ({check_scope("site_check_failure_low_ratio")}) > scalar(site:failure_ratio),
               "service", "site_check", "", "")""") + """
-            unless on (target_site) site:up == 0
+            unless on (target_site) site:not_serving
             or min by (target_site, check) (fresh(site_check_failure_low_ratio{check!~"public|provider"})) > scalar(site:failure_ratio)
               and 20 * min by (target_site, check) (site_check_failure_low_ratio) <= 1
-              unless on (target_site) site:up == 0""",
+              unless on (target_site) site:not_serving""",
         summary=AT_SITE + "{{ $labels.check }} fails {{ $value | humanizePercentage }} of the time" + CHECK_CAUSE,
         description="""
             The check fails repeatedly while other attempts pass. One server of a pool may be broken, or a limit may have been
@@ -738,7 +739,7 @@ RULES: list[Rule] = [
         expr="""
             group by (target_site, check, is) (fresh(site_check_cause_info) and on (target_site, check) site_check_pages)
             unless on (target_site, check) site_check_up
-            unless on (target_site) site:up == 0"""),
+            unless on (target_site) site:not_serving"""),
     alert(
         "SiteNobodyLooking", P1, for_="90s",
         when="the state of a site, or of a check with `page: true`, has been unknown for 90 s",

@@ -217,7 +217,7 @@ receivers:
         send_resolved: true
         title: *title
         title_link: '{{ (index .Alerts 0).Annotations.runbook_url }}'
-        text: '{{ range .Alerts.Firing }}{{ .Annotations.description }} {{ .Annotations.runbook_url }} {{ .Annotations.status_url }} {{ end }}'
+        text: '{{ range .Alerts.Firing }}{{ .Annotations.description }} {{ .Annotations.status_url }} {{ end }}'
   - name: telegram
     telegram_configs:
       - bot_token: YOURS               # of Alertmanager 0.26 on: bot_token_file

@@ -5,9 +5,22 @@ BackupPlaceUnreadable: >-
 PiholesDown: >-
   Each Pi-hole that is named here does not respond or cannot reach its upstream. Clients wait seconds for every name, or
   get no response. If every upstream is down, check the internet connection first.
+PostgresClientsBlocked: >-
+  The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's identity.
+  The exporter's status page shows the details and what to do.
+PostgresFailover: >-
+  The leader has changed, and no planned switchover was observed. Find out why, and whether the old leader follows the
+  new one.
+PostgresNoLeader: >-
+  All writes fail, and the time that is allowed for a recovery has passed. Fix the cause that the summary names. Without
+  one, read PostgreSQL's log.
 PostgresNobodyLooking: >-
   The exporter runs, but would not notice a failure. The database may be healthy. The status page shows the error. Check
   the exporter's password, pg_hba.conf and the network.
+PostgresSplitBrain: >-
+  SQL polls prove it: one member accepted writes, then the other, then the first again, in the same cluster. Their
+  histories have diverged, and the commits of one side will be lost. The runbook explains which side to fence, and how
+  to save its data.
 PostgresTargetSilent: >-
   The exporter's status page shows the error.
 RedisBacklogTooSmall: >-
@@ -47,6 +60,11 @@ RedisReplicaMissing: >-
 RedisSentinelMissing: >-
   The others can still fail over, but perhaps not if one more is lost. Check whether the Sentinel is down, cut off, or
   no longer monitors this master.
+RedisSentinelsDisagree: >-
+  In a failover they disagree for a second or two; this has lasted longer. Clients write to the master that their
+  Sentinel names, and the writes of one side will be lost. The Sentinels are cut off from each other, or were configured
+  separately. If one only names a loopback address, its clients fail instead. Compare SENTINEL MASTER on each. If both
+  masters accept writes, follow RedisSplitBrain first.
 RedisSplitBrain: >-
   This is longer than an orderly change of master takes. The network may be partitioned, or a former master may have
   returned. Writes to the second master will be lost. The runbook explains how to stop and save them.

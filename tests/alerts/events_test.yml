@@ -43,7 +43,10 @@ tests:
                          component: postgres}
             exp_annotations:
               summary: >-
-                a: m2 took over from m1 (failover) at 00:00 UTC; downtime 12s; estimated loss of writes 0s; m1: stepped down
+                a: m2 took over from m1 (failover) at 00:00 UTC; downtime 12s; estimated loss of writes 0s
+              description: >-
+                The leader has changed, and no planned switchover was observed; m1: stepped down. Find out why, and whether
+                the old leader follows the new one.
       - {eval_time: 63m, alertname: PostgresFailover}
     promql_expr_test:
       - eval_time: 60m

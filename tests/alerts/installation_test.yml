@@ -53,7 +53,7 @@ tests:
       - {series: 'ha_rto_objective_seconds{service="postgres",scope="a",env="production",team="shop"}', values: 120x40}
       - {series: 'ha_service_up{service="postgres",scope="a",env="production",team="shop"}', values: 0x40}
       - {series: 'ha_open_outage_seconds{service="postgres",scope="a",env="production",team="shop"}', values: 0+15x40}
-      - {series: 'ha_cause_info{service="postgres",scope="a",env="production",team="shop",who="pg1",is="its disk is full"}', values: 1x40}
+      - {series: 'ha_cause_info{service="postgres",scope="a",env="production",team="shop",who="pg1",cause="disk_full",is="its disk is full"}', values: 1x40}
       - {series: 'ha_service_up{service="postgres",scope="a",env="staging",team="shop"}', values: 1x40}
       - {series: 'ha_cause_info{service="postgres",scope="a",env="staging",team="shop",who="pg2",is="is slow"}', values: 1x40}
     alert_rule_test:
@@ -64,6 +64,9 @@ tests:
                          priority: P0, component: postgres}
             exp_annotations:
               summary: "a: no writable member for 1m 0s; pg1: its disk is full"
+              description: >-
+                All writes fail, and the time that is allowed for a recovery has passed; pg1: its disk is full. Fix the cause
+                that the summary names. Without one, read PostgreSQL's log.
 
   - name: "RedisNoExporter: in another job; production's exporter disappears beside a healthy staging, and test only gets a new label"
     interval: 15s

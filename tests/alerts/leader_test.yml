@@ -74,12 +74,15 @@ tests:
         values: 0+15x40
       - series: 'ha_cause_info{service="postgres",scope="b",who="pg0",cause="x",is="is another one"}'
         values: 1x40
-      - series: 'ha_cause_info{service="postgres",scope="a",who="pg1",cause="y",is="is full",instance="x"}'
+      - series: 'ha_cause_info{service="postgres",scope="a",who="pg1",cause="refused",is="is stopped",instance="x"}'
         values: 1x40
-      - series: 'ha_cause_info{service="postgres",scope="a",who="pg1",cause="y",is="is full",instance="y"}'
+      - series: 'ha_cause_info{service="postgres",scope="a",who="pg1",cause="refused",is="is stopped",instance="y"}'
         values: 1x40
-      - series: 'ha_cause_info{service="postgres",scope="a",who="",cause="z",is="etcd is away",instance="y"}'
+      - series: 'ha_cause_info{service="postgres",scope="a",who="",cause="successor_unknown",is="no successor",instance="y"}'
         values: 1x40
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="cloud",cause="data_old",is="lags"}', values: 1x40}
+      - {series: 'ha_cause_info{service="postgres",scope="a",who="dr",cause="silent",is="is silent"}', values: 1x40}
+      - {series: 'postgres_ha_lock_blocker_pid{pg_cluster="a",member="cloud"}', values: 7x40}
     alert_rule_test:
       - eval_time: 60s
         alertname: PostgresNoLeader
@@ -87,7 +90,10 @@ tests:
           - exp_labels: {service: postgres, scope: a, pg_cluster: a, site: all, severity: critical,
                          priority: P0, component: postgres}
             exp_annotations:
-              summary: "a: no writable member for 1m 0s; etcd is away; pg1: is full"
+              summary: "a: no writable member for 1m 0s; pg1: is stopped"
+              description: >-
+                All writes fail, and the time that is allowed for a recovery has passed; no successor; cloud: lags; dr: is
+                silent; pg1: is stopped. Fix the cause that the summary names. Without one, read PostgreSQL's log.
 
   - name: "PostgresNoLeader: without Patroni nobody is waited for; the leftover verdict of a dead
       observer hides nothing; of two observers' beginnings the later counts"

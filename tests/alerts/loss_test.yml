@@ -151,7 +151,7 @@ tests:
           - exp_labels: {pg_cluster: p, target_site: s, site: s, member: a, severity: critical,
                          priority: P1, component: postgres}
             exp_annotations:
-              summary: "p/a: new sessions fail (the last one after 1m 45s), existing ones are unaffected"
+              summary: "p/a: new sessions fail"
       - {eval_time: 5m, alertname: PostgresHungPostmaster}
 
   - name: "PostgresRpoAtRisk: quiet if another observer sees the standby stream that this one does not see"

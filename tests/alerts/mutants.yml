@@ -495,7 +495,7 @@
    old: "\"any\"", new: "\"none\""}
 - {rule: RedisPersistenceOff, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: RedisMemoryNearLimit, name: boundary, old: "> on", new: ">= on"}
-- {rule: RedisMemoryNearLimit, name: no limit is a limit of nothing, old: "> 0", new: ""}
+- {rule: "redis:memory:ratio", alert: RedisMemoryNearLimit, name: no limit is a limit of nothing, old: "> 0", new: ""}
 - {rule: RedisMemoryNearLimit, name: a number instead of the metric,
    old: "> on (master_name) group_left () max by (master_name) (redis_sentinel_memory_objective_ratio)", new: "> 0.8"}
 - {rule: RedisMemoryNearLimit, name: for too short, old: "for: 5m", new: "for: 4m"}
@@ -879,7 +879,7 @@
 - {rule: "site:inhabited:fresh", alert: SiteLost, name: a Redis that answers is lost, old: "redis_sentinel_node_site_info and", new: "vector(0) and"}
 - {rule: "site:lost_seconds:fresh", alert: SiteLost, name: also of a standby,
    old: "site:active_down:fresh", new: "site:down"}
-- {rule: "site:lost_seconds:fresh", alert: SiteLost, name: also of one that answers, old: "unless on (target_site) site:responding:fresh", new: ""}
+- {rule: "site:lost_seconds:fresh", alert: SiteLost, name: also of one that answers, old: "site:responding:fresh or", new: ""}
 - {rule: "site:responding:fresh", alert: SiteLost, name: a refusal is a response, old: "connect_.*", new: connect_timeout}
 - {rule: "site:unreached_since_timestamp_seconds", alert: SiteLinkDown, name: a server that responds is cut off, old: "primary|", new: ""}
 - {rule: "site:unreached_since_timestamp_seconds", alert: SiteLinkDown, name: a refusal by the leader is a broken link,
@@ -896,7 +896,7 @@
 - {rule: SiteUnreachable, name: one resolver is enough,
    old: "max(", new: "min("}
 - {rule: SiteUnreachable, name: beside SiteDown,
-   old: "site:active_down:fresh or", new: ""}
+   old: "or site:active_down:fresh", new: "or site:all_down"}
 - {rule: SiteUnreachable, name: for too short, old: "for: 45s", new: "for: 30s"}
 - {rule: "site:clients_up:fresh", alert: SiteUnreachable, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteClientsNotServed, name: also when nobody is served,
@@ -913,17 +913,17 @@
 - {rule: SiteClientsNotServed, name: for too short, old: "for: 2m", new: "for: 1m"}
 - {rule: SiteAddressDown, name: minimum over observers, old: max by, new: min by}
 - {rule: SiteAddressDown, name: beside SiteDown,
-   old: "unless on (target_site) site:up == 0", new: ""}
+   old: "unless on (target_site) site:not_serving", new: ""}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: one observer is enough, old: min by, new: max by}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: any failure, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:single_failures:ratio", alert: SiteRequestsFail, name: beside SiteDown,
-   old: "unless on (target_site) site:up == 0", new: ""}
+   old: "unless on (target_site) site:not_serving", new: ""}
 - {rule: SiteSlow, name: one observer is enough, old: min by, new: max by}
 - {rule: SiteSlow, name: an exporter for which the check fails contradicts, old: site_check_up == 1, new: site_check_up}
 - {rule: SiteSlow, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteVpnUnwatched, name: for too short, old: "for: 5m", new: "for: 4m"}
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
-   old: "and on (target_site) site:up == 0", new: ""}
+   old: "and on (target_site) site:not_serving", new: ""}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
 - {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) site:up == 1", new: ""}
 - {rule: SiteFailoverOverdue, name: where nothing works,
@@ -940,7 +940,7 @@
 - {rule: SiteDependencyDown, name: one observer is enough, old: max by, new: min by}
 - {rule: SiteDependencyDown, name: the exporter's own checks, old: '{check!~"public|provider"}', new: ""}
 - {rule: SiteDependencyDown, name: also of a dead site,
-   old: "unless on (target_site) site:up == 0", new: ""}
+   old: "unless on (target_site) site:not_serving", new: ""}
 - {rule: SiteVpnDown, name: one observer is enough, old: max by, new: min by}
 - {rule: SiteNobodyLooking, name: down is not known,
    old: "fresh(ha_service_up{service=\"site\"})", new: "fresh(ha_service_up{service=\"site\"}) == 1"}
@@ -1020,7 +1020,7 @@
 - {rule: RedisNoExporter, alert: RedisNoExporter, name: a new label is a missing exporter,
    old: "ANY_ENVIRONMENT,", new: ""}
 - {rule: SiteCheckFailsOften, name: one observer is enough, old: min by, new: max by}
-- {rule: SiteCheckFailsOften, name: beside SiteDown, old: "unless on (target_site) site:up == 0", new: ""}
+- {rule: SiteCheckFailsOften, name: beside SiteDown, old: "unless on (target_site) site:not_serving", new: ""}
 - {rule: SiteCheckFailsOften, name: any share, old: "> scalar(site:failure_ratio)", new: "> 0"}
 - {rule: "site:beyond_thresholds", alert: SiteCheckFailsOften, name: any number of outages,
    old: "<= scalar(site:repeated_outages)", new: "< 0"}

@@ -130,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: a, master_name: a, severity: warning, priority: P2, component: redis, site: all}
             exp_annotations:
-              summary: "a: needs attention; n1: it is gone; n1: it is slow"
+              summary: "a: needs attention; n1: it is gone"
       - {eval_time: 20m, alertname: RedisNeedsAttention}
 
   - name: "RedisNeedsAttention: a missing replica covers the obstacle of a, but not the rejected clients of b"

@@ -29,8 +29,11 @@ tests:
           - exp_labels: {pg_cluster: a, site: all, severity: critical, priority: P0, component: postgres}
             exp_annotations:
               summary: >-
-                a: clients have waited or failed for 1m 0s; m: sessions queue behind a lock; pid 1234567 of psql, idle in
-                transaction, holds a lock (1m 35s old)
+                a: clients have waited or failed for 1m 0s; pid 1234567 of psql, idle in transaction, holds a lock (1m 35s old)
+              description: >-
+                The leader accepts writes, but clients queue behind a lock, get no connection, or fail with the application's
+                identity; m: sessions queue behind a lock; n: it lags. The exporter's status page shows the details and what
+                to do.
       - {eval_time: 7m, alertname: PostgresClientsBlocked}
 
   - name: "PostgresClientsBlocked: the last sample of a dead exporter expires"

@@ -96,16 +96,20 @@ def committed_annotations() -> dict[tuple[str, str], dict[str, str]]:
             for path in rule_files() for _, rule in rules_of(path) if "alert" in rule}
 
 
+def without_link(description: str) -> str:
+    return description.partition('{{ with query "sentinel:links')[0]
+
+
 def annotations_of(alert: str, labels: dict[str, str]) -> dict[str, str]:
     """The annotations that a test need not state, with the addresses of addresses.rules."""
     committed = committed_annotations().get((alert, labels.get("component", "")))
     if committed is None:
         raise SystemExit(f"{alert}: there is no such alert with the component {labels.get('component')}")
-    is_fixed = "{{" not in committed["description"]
+    description = without_link(committed["description"])
     dashboard = committed["dashboard_url"].partition("/d/")[2].removesuffix("{{ end }}")
     # A link that selects by a label which the alert lacks keeps its template here, so the test fails.
     dashboard = re.sub(r"{{ \$labels\.(\w+) }}", lambda label: labels.get(label[1], label[0]), dashboard)
-    return {"description": committed["description"] if is_fixed else usual_descriptions().get(alert, ""),
+    return {"description": usual_descriptions().get(alert, "") if "{{" in description else description,
             "runbook_url": f"http://exporter/runbooks/{alert}.md",
             "dashboard_url": f"http://grafana/d/{dashboard}",
             "status_url": "http://exporter/"}
@@ -113,11 +117,14 @@ def annotations_of(alert: str, labels: dict[str, str]) -> dict[str, str]:
 
 def with_annotations(text: str) -> str:
     """Completes a file of tests for promtool, which compares all annotations of an alert."""
-    file = as_strings(text)
+    file = json.loads(json.dumps(as_strings(text)))  # An alias becomes a copy, so that no alert is completed twice.
     for test in file["tests"]:
         for moment in test.get("alert_rule_test", []):
             for alert in moment.get("exp_alerts", []):
-                alert["exp_annotations"] = annotations_of(moment["alertname"], alert["exp_labels"]) | alert["exp_annotations"]
+                notes = annotations_of(moment["alertname"], alert["exp_labels"]) | alert["exp_annotations"]
+                if alert["exp_labels"]["severity"] == "critical" and notes["runbook_url"]:
+                    notes["description"] += " " + notes["runbook_url"]
+                alert["exp_annotations"] = notes
         for query in test.get("promql_expr_test", []):
             for sample in query.get("exp_samples", []):
                 sample["value"] = float(sample["value"])
