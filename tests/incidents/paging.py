@@ -25,6 +25,12 @@ class Alert(NamedTuple):
     summary: str
 
 
+class Notification(NamedTuple):
+    at: int
+    alerts: list[Alert]
+    new: list[Alert]
+
+
 def seconds(duration: str) -> int:
     return sum(int(number) * {"s": 1, "m": 60, "h": 3600}[unit] for number, unit in re.findall(r"(\d+)([smh])", duration))
 
@@ -96,22 +102,32 @@ def is_inhibited(alert: Alert, others: list[Alert], config: dict) -> bool:
                for rule in config["inhibit_rules"] for other in others)
 
 
-def pages_of(alerts: dict[int, list[Alert]], config: dict) -> list[tuple[str, str]]:
-    """Returns the pages. A group pages after its group_wait, and again whenever it has an alert that it has not sent."""
-    pages, since, sent = [], {}, {}
+def notifications_of(alerts: dict[int, list[Alert]], config: dict, receiver: str) -> list[Notification]:
+    """A group notifies after its group_wait, and again whenever it has an alert that it has not sent. Alertmanager would wait for
+    the next group_interval, which may come at any time."""
+    notifications, since, sent = [], {}, {}
     for at, now in alerts.items():
         groups = {}
         for alert in now:
             route = config["route"] | next((one for one in config["route"]["routes"] if matches(alert, one["matchers"])), {})
-            if route["receiver"] == "page":
+            if route["receiver"] == receiver:
                 key = (route["group_wait"], *(alert.labels.get(label) for label in route["group_by"]))
                 groups.setdefault(key, []).append(alert)
         since = {key: since.get(key, at) for key in groups}
         sent = {key: sent.get(key, []) for key in groups}
         for key, group in groups.items():
             due = [alert for alert in group if not is_inhibited(alert, now, config)]
-            if at - since[key] >= seconds(key[0]) and any(alert.labels not in sent[key] for alert in due):
-                sent[key] += [alert.labels for alert in due]
-                names = {alert.labels["alertname"] for alert in due}
-                pages.append((names.pop() if len(names) == 1 else "", ". ".join(sorted(alert.summary for alert in due))))
-    return pages
+            new = [alert for alert in due if alert.labels not in sent[key]]
+            if at - since[key] >= seconds(key[0]) and new:
+                sent[key] += [alert.labels for alert in new]
+                notifications.append(Notification(at, due, new))
+    return notifications
+
+
+def pages_of(alerts: dict[int, list[Alert]], config: dict) -> list[tuple[str, str]]:
+    """Returns the name and the text of each page."""
+    def page(due: list[Alert]) -> tuple[str, str]:
+        names = {alert.labels["alertname"] for alert in due}
+        return names.pop() if len(names) == 1 else "", ". ".join(sorted(alert.summary for alert in due))
+
+    return [page(one.alerts) for one in notifications_of(alerts, config, "page")]
