@@ -471,6 +471,9 @@ const Cause kNewSessionsUnknown{"new_sessions_unknown",
                                 "PostgresDetailsHidden",
                                 FaultLevel::kDefect,
                                 kTicket};
+const Cause kReadPortLacksReplica{
+    "route_unverified", "serves no reads, and its site has no replica; the check /read-only admits the leader", "",
+    "PostgresReadRouteDown", FaultLevel::kNote};
 const Cause kRouteUnverified{"route_unverified",
                              "rejects the exporter, so it is not checked",
                              "Correct the key database, or admit the exporter's role there.",

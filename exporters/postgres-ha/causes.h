@@ -64,6 +64,7 @@ bool ConcernsCandidate(const Cause& why);  // Whether it is one of those.
 
 // Problems while writes work.
 extern const Cause kDirectPathFails, kReadOnlyHidden, kDataOld, kWritePortFails, kReadPortFails;
+extern const Cause kReadPortLacksReplica;
 // Why clients wait or fail while the leader accepts writes.
 extern const Cause kLockQueue, kPoolExhausted, kTlsDistrusted, kApplicationCannotConnect, kApplicationRejected,
     kApplicationTimesOut, kApplicationStatementFails, kApplicationReadOnly, kSequenceExhausted, kApplicationLockedOut,

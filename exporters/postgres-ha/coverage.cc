@@ -52,6 +52,15 @@ void AddClientGaps(const DataSetOptions& options, const CoverageGap::Entry& entr
                     entry});
 }
 
+void AddReadPortsWithoutServer(const ClusterSnapshot& cluster, std::vector<CoverageGap>& gaps) {
+  for (auto& session : cluster.routes.sessions)
+    if (session.lacks_replica)
+      gaps.push_back({.why = "The read port of site " + session.site +
+                             " closes each connection, and that site has no replica. To serve reads from its leader, "
+                             "also after a promotion, set routes.ro_accepts_primary and replace HAProxy's check /replica with:",
+                      .commands = {"option httpchk GET /read-only"}});
+}
+
 std::string SqlIdentifier(const std::string& name) {
   std::string quoted = "\"";
   for (char c : name) quoted.append(c == '"' ? 2 : 1, c);
@@ -102,6 +111,7 @@ std::vector<CoverageGap> CoverageGapsOf(const DataSet& data_set) {
     gaps.push_back(
         {"A failure of the exporter's own network counts as an outage. Name a TCP port that always responds.",
          {R"(anchors: ["ROUTER-HOST:53"])"}});
+  AddReadPortsWithoutServer(cluster, gaps);
   AddMissingRights(cluster, gaps);
   return gaps;
 }

@@ -9,13 +9,12 @@ namespace {
 constexpr Duration kKeptInterval = 250ms;
 constexpr Duration kGiveUpPending = 2s, kGiveUpSlowServer = 60s;
 
-// A standby site's proxy has no server for writes, and closes each connection.
-bool HasNoServerByDesign(DataSetBoard& board, const std::string& site, RouteKind kind, Answer answer) {
-  return kind == RouteKind::kReadWrite && answer == Answer::kUnreachable && board.With([&](const DataSet& d) {
-    const std::string& leading = d.history().leader().site;
-    return site != (leading.empty() ? d.options().sites.front().name : leading) &&
-           std::ranges::any_of(d.options().sites, [&](auto& other) { return other.name != site && !other.routes.empty(); });
-  });
+// A standby site's proxy has no server for writes, and perhaps none for reads. It then closes each connection.
+bool HasNoServerByDesign(const DataSet& d, const std::string& site, RouteKind kind) {
+  if (kind == RouteKind::kReadOnly) return HasOnlyItsLeader(site, d.options(), d.members().all());
+  const std::string& leading = d.history().leader().site;
+  return site != (leading.empty() ? d.options().sites.front().name : leading) &&
+         std::ranges::any_of(d.options().sites, [&](auto& other) { return other.name != site && !other.routes.empty(); });
 }
 
 }  // namespace
@@ -39,8 +38,14 @@ SqlLook RouteEye::Poll(const Deadline& deadline) {
   if (has_responded_ && IsCertificateOfOtherHost(look.landed.error)) look.landed.answer = Answer::kBadCertificate;
   has_responded_ = has_responded_ || status_.ok();
   board_->Post({{eye_, begin, Clock::now()}, site_, look});
-  if (HasNoServerByDesign(*board_, site_.site, kind_, look.landed.answer)) status_ = absl::OkStatus();
+  was_closed_ = look.landed.answer == Answer::kUnreachable;
   return std::move(look.landed);
+}
+
+// The roles of the members may become known only after the poll.
+absl::Status RouteEye::Status() const {
+  const auto is_intended = [&](const DataSet& d) { return HasNoServerByDesign(d, site_.site, kind_); };
+  return was_closed_ && board_->With(is_intended) ? absl::OkStatus() : status_;
 }
 
 Instant RouteEye::NextLogin() const {
@@ -62,7 +67,8 @@ Next RouteEye::LookFresh(const Deadline& deadline) {
   // Each poll of the open session may bring the next login forward.
   const Instant recheck = NextMoment(begin, kKeptInterval);
   const Instant next = connection.fd() >= 0 ? recheck : std::min(recheck, NextLogin());
-  return {.status = status_, .at = next, .tried = is_due, .asks_again = session_.asks_again()};
+  const absl::Status status = Status();
+  return {.status = status, .at = next, .tried = is_due || status != status_, .asks_again = session_.asks_again()};
 }
 
 Next RouteEye::LookKept(const Deadline& deadline) {
@@ -79,7 +85,7 @@ Next RouteEye::LookKept(const Deadline& deadline) {
   }
   const bool is_slow = board_->With([&](const DataSet& d) { return d.logins().IsMerelySlow({site_.site, kind_}, begin); });
   connection.GiveUpPendingAfter(is_slow ? kGiveUpSlowServer : kGiveUpPending);
-  return {status_, NextMoment(begin, interval_), connection.open() ? connection.fd() : -1, POLLIN, true, session_.asks_again()};
+  return {Status(), NextMoment(begin, interval_), connection.open() ? connection.fd() : -1, POLLIN, true, session_.asks_again()};
 }
 
 Next RouteEye::Look(const Deadline& deadline) { return fresh_ ? LookFresh(deadline) : LookKept(deadline); }

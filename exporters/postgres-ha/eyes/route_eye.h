@@ -25,6 +25,7 @@ class RouteEye : public Collector {
   Next LookFresh(const Deadline& deadline);
   Next LookKept(const Deadline& deadline);
   Instant NextLogin() const;
+  absl::Status Status() const;
 
   const std::shared_ptr<DataSetBoard> board_;
   const RouteKind kind_;
@@ -35,6 +36,7 @@ class RouteEye : public Collector {
   Session session_;
   bool has_responded_ = false;
   absl::Status status_;
+  bool was_closed_ = false;  // The port closed the last connection.
   Instant last_login_ = Instant::min();
   Instant wrong_since_ = Instant::max();  // wrong: landed, but not right
 };

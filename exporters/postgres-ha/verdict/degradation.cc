@@ -106,6 +106,12 @@ Causes OfPort(const ClusterSnapshot& cluster, RouteKind kind) {
   const auto service = cluster.routes.services.find(kind);
   if (service == cluster.routes.services.end()) return {};
   const Headline port = service->second.Summary(cluster.now);
+  const auto lacks_replica = [&](auto& session) {
+    return session.kind == kind && session.lacks_replica &&
+           (session.site == cluster.leading_site_name || cluster.leading_site().routes.empty());
+  };
+  if (!port.up && std::ranges::any_of(cluster.routes.sessions, lacks_replica))
+    return {{&cause::kReadPortLacksReplica, "read port"}};
   if (!port.up) return OfRejectingPort(cluster, kind);
   if (*port.up) return {};
   const Diagnosis::Since since{port.down_unix_seconds};

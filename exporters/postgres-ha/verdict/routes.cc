@@ -43,7 +43,22 @@ ServiceOptions ToServiceOptions(const DataSetOptions& o, RouteKind kind) {
   return s;
 }
 
+std::vector<const Member*> MembersOnSite(const std::string& site, const Members& members) {
+  std::vector<const Member*> found;
+  for (auto& [id, member] : members)
+    if (id.site == site) found.push_back(&member);
+  return found;
+}
+
 }  // namespace
+
+bool HasOnlyItsLeader(const std::string& site, const DataSetOptions& options, const Members& members) {
+  const std::vector<const Member*> own = MembersOnSite(site, members);
+  if (own.size() != 1) return false;
+  const Member& member = *own.at(0);
+  const bool was_promoted = member.patroni.entry && member.Writable() && site != options.sites.front().name;
+  return IsStandbyLeader(member) || was_promoted;
+}
 
 std::string_view RouteLabel(RouteKind kind) {
   return kind == RouteKind::kReadWrite ? "rw" : "ro";
@@ -149,6 +164,20 @@ RouteLook Routes::Judge(const std::string& site, RouteLook look, Instant at) {
   return look;
 }
 
+void Routes::ObserveReadPort(const std::string& site, const RouteLook& look, const Members& members,
+                             const std::string& leading) {
+  const auto watched = watched_.find({site, look.route, look.fresh});
+  if (look.route != RouteKind::kReadOnly || watched == watched_.end()) return;
+  RoutePolls& w = watched->second;
+  // Clients may depend on a port of the leading site that has worked.
+  const bool is_in_use = w.has_served && site == leading;
+  // The member has no role for a moment while it is promoted or demoted.
+  const bool is_unchanged = w.lacks_replica && MembersOnSite(site, members).size() <= 1;
+  w.lacks_replica = look.landed.answer == Answer::kUnreachable && !is_in_use &&
+                    (is_unchanged || HasOnlyItsLeader(site, options_, members));
+  w.has_served = look.landed.answer == Answer::kAnswered || (w.has_served && !w.lacks_replica);
+}
+
 // Whether a new session timed out, but not for long yet, and the open session shows that the route works.
 bool Routes::IsMerelySlow(const Evidence& e, const RouteLook& look) const {
   const auto since = watched_.at({e.member.site, look.route, look.fresh}).timing_out_since;
@@ -191,6 +220,10 @@ bool Routes::Step(const Evidence& e, const RouteLook& look, const Landing& lande
   // A standby site's port for reading always lands on a standby: it proves nothing for the others.
   std::string proof = RouteEyeName(e.member.site, look.route, true);
   if (look.route == RouteKind::kReadOnly && !candidates.count(proof)) return edge;
+  if (w.lacks_replica && candidates.size() == 1) {
+    service.LoseSight(now);
+    return edge;
+  }
   sweep.SetCandidates(std::move(candidates));
   auto whole = sweep.Add(e.eye, AttemptBy(proven, look.landed, e));
   if (!whole) return edge;

@@ -41,6 +41,8 @@ struct RoutePolls {
   bool yields_to_pool = false;            // see SqlLook
   bool has_room = false;                  // for a new session beside the one that is kept
   std::optional<Instant> timing_out_since;
+  bool lacks_replica = false;             // A read port closes each connection, and its site has no replica to offer.
+  bool has_served = false;                // A session has succeeded since it last did so.
 };
 
 struct RoutesStatus {
@@ -79,6 +81,8 @@ class Routes {
   // What a look met, where a pooler may be on the way: it gives each user some sessions only, and the one that we keep
   // may be all. If there was room for a second one before, nobody gets in.
   RouteLook Judge(const std::string& site, RouteLook look, Instant at);
+  // Decides before Step() whether a read port lacks a replica. Such a port is neither up nor down.
+  void ObserveReadPort(const std::string& site, const RouteLook& look, const Members& members, const std::string& leading);
 
   // postgres_rw and postgres_ro, those that have a route.
   std::vector<const Service*> services() const;
@@ -107,6 +111,9 @@ class Routes {
 // Whether a session that got an answer landed where the route should lead: for writing where writes
 // are taken, for reading on a standby, or on any member where the site says so (`accepts_primary`).
 bool LandsRight(RouteKind kind, bool accepts_primary, const SqlLook& landed);
+
+// Whether a standby site has only its leader, before or after a promotion. That member fails Patroni's check /replica.
+bool HasOnlyItsLeader(const std::string& site, const DataSetOptions& options, const Members& members);
 
 std::string_view RouteLabel(RouteKind kind);
 std::string_view SessionLabel(bool fresh);

@@ -242,6 +242,7 @@ void DataSet::Observe(const Evidence& e, const RouteLook& polled, const Now& now
     FinishRound(availability_.ObserveWritePort(members_, history_.leader(), e, look.landed, open, now), e.end, now);
   }
   const LoginPace::Route route{e.member.site, look.route};
+  routes_.ObserveReadPort(e.member.site, look, members_.all(), LeadingSite().name);
   if (routes_.Step(e, look, landed_on, LeadingSite().name, now, logins_.IsMerelySlow(route, e.end))) PollFaster(e.end);
   if (const Service* port = routes_.service(look.route))
     logins_.ObserveRoute(route, look, landed, routes_.Works(e.member.site, look), port->open_outage().has_value(), {e.begin, e.end});

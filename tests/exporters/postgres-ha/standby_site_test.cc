@@ -1,4 +1,4 @@
-// Tests write proxies that check Patroni's /leader, which a standby leader passes too.
+// Tests the proxies of a standby site. Its leader passes Patroni's check /leader, but not /replica.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -76,6 +76,85 @@ TEST(StandbySite, OnlyWritePortMustNotAlternateBetweenBothLeaders) {
   const Judgement judgement = Judge({{"cloud", {"pgc1", "pg1"}}});
   EXPECT_TRUE(judgement.has_mismatch);
   EXPECT_EQ(judgement.write_ports.at("cloud"), RouteState::kWrongRole);
+}
+
+// Both sites have a read port, and pgc1 is the cloud's only member.
+class StandbyReadPort : public testing::Test {
+ protected:
+  static DataSetOptions Options() {
+    DataSetOptions options = TwoSites();
+    for (auto& site : options.sites) {
+      site.route_interval = std::chrono::seconds(5);
+      site.routes = {{RouteKind::kReadOnly, "proxy", 5433}};
+      site.read_only_accepts_primary = true;
+    }
+    return options;
+  }
+
+  void Pass(bool has_home, const std::string& cloud_role, const SqlLook& cloud_port) {
+    const SqlLook gone = Failed(Answer::kRefused);
+    const auto poll_port = [&](const std::string& site, const SqlLook& landed) {
+      Deliver(set_, EvidenceOf(RouteEyeName(site, RouteKind::kReadOnly, true), {site, ""}, at_, 0,
+                               RouteLook{RouteKind::kReadOnly, true, landed}));
+    };
+    for (int poll = 0; poll < 120; ++poll) {
+      at_ += 0.25;
+      Deliver(set_, EvidenceOf("patroni", {"cloud", ""}, at_, 0,
+                               PatroniList({{"pgc1", cloud_role, "running", "10.1.0.1", "", 5432, 1}})));
+      DeliverSql(set_, "pg1", at_, 0, has_home ? Primary(1000, 1, 11) : gone);
+      DeliverSql(set_, "pg2", at_, 0, has_home ? Standby(1000, 1, 12) : gone);
+      DeliverSql(set_, "pgc1", at_, 0, cloud_role == "leader" ? promoted_ : Standby(1000, 1, 13));
+      poll_port("on-premise", has_home ? Standby(1000, 1, 12) : gone);
+      poll_port("cloud", cloud_port);
+    }
+  }
+
+  std::optional<bool> IsUp() const {
+    return set_.Snapshot(NowAt(at_)).routes.services.at(RouteKind::kReadOnly).Summary(NowAt(at_)).up;
+  }
+  bool HasHint() const {
+    return std::ranges::any_of(CoverageGapsOf(set_), [](auto& gap) {
+      return !gap.commands.empty() && gap.commands.at(0).ends_with("/read-only");
+    });
+  }
+
+  const SqlLook closed_ = Failed(Answer::kUnreachable);
+  const SqlLook promoted_ = Primary(1000, 2, 13);
+  DataSet set_{Options()};
+  double at_ = 0;
+};
+
+TEST_F(StandbyReadPort, WithoutServerGetsAHintAndIsNotDownAfterThePromotion) {
+  Pass(true, "standby_leader", closed_);
+  EXPECT_TRUE(HasHint());
+  EXPECT_EQ(IsUp(), true);
+  Pass(false, "standby_leader", closed_);
+  EXPECT_EQ(IsUp(), false);
+  Pass(false, "leader", closed_);
+  EXPECT_EQ(IsUp(), std::nullopt);
+  // This cause keeps PostgresNobodyLooking quiet.
+  EXPECT_THAT(PageOf(set_, at_), testing::HasSubstr(R"(who="read port",cause="route_unverified")"));
+  EXPECT_THAT(PageOf(set_, at_), testing::Not(testing::HasSubstr(R"(ha_open_outage_seconds{service="postgres_ro")")));
+  Pass(false, "leader", promoted_);
+  EXPECT_EQ(IsUp(), true);
+  EXPECT_FALSE(HasHint());
+}
+
+TEST_F(StandbyReadPort, IsDownIfItStopsServing) {
+  Pass(false, "leader", promoted_);
+  Pass(false, "leader", closed_);
+  EXPECT_EQ(IsUp(), false);
+}
+
+TEST_F(StandbyReadPort, IsDownIfItsProxyIs) {
+  Pass(false, "leader", closed_);
+  Pass(false, "leader", Failed(Answer::kRefused));
+  EXPECT_EQ(IsUp(), false);
+}
+
+TEST_F(StandbyReadPort, HasNoExcuseBesideAReplica) {
+  Pass(true, "replica", closed_);
+  EXPECT_FALSE(HasHint());
 }
 
 }  // namespace standby_site_test
