@@ -37,7 +37,7 @@ std::size_t EntriesIn(JsonView all) {
   }
   for (auto& [name, addresses] : all["machines"].Members()) entries += addresses.Items().size();
   for (JsonView machine : all["declared_machines"].Items()) entries += 1 + machine["addresses"].Items().size();
-  for (const char* list : {"unmatched", "peer_forecasts", "silent_peers"}) entries += all[list].Items().size();
+  for (const char* list : {"unmatched", "peer_forecasts", "silent_peers", "peers"}) entries += all[list].Items().size();
   return entries;
 }
 
@@ -166,6 +166,7 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     peer.unmatched.push_back({NameIn(value["kind"]), NameIn(value["name"]), TextOf(value["text"])});
   for (JsonView value : all["peer_forecasts"].Items()) peer.peer_forecasts.push_back(PeerForecastIn(value));
   for (JsonView url : all["silent_peers"].Items()) peer.silent_peers.push_back(NameIn(url));
+  for (JsonView url : all["peers"].Items()) peer.peers.push_back(NameIn(url));
   return peer;
 }
 

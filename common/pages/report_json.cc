@@ -33,7 +33,9 @@ JsonObject OneReportJson(const Report& report) {
 void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
   JsonArray forecasts;
   JsonArray silent;
+  JsonArray urls;
   for (const PeerState& peer : peers) {
+    urls.push_back(peer.url);
     if (!peer.response) {
       silent.push_back(peer.url);
       continue;
@@ -51,6 +53,7 @@ void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
   }
   json.emplace_back("peer_forecasts", forecasts);
   json.emplace_back("silent_peers", silent);
+  json.emplace_back("peers", urls);
 }
 
 }  // namespace

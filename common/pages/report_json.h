@@ -17,7 +17,7 @@
 //                            "preconditions": [{"name", "state", "evidence", "age_seconds", "remedy"}]}]}],
 //    "machines": {"pg1": ["10.0.0.1"]}, "declared_machines": [{"name", "site", "addresses"}],
 //    "unmatched": [{"kind", "name", "text"}],
-//    "peer_forecasts": [{"url", "service", "scope", "by", "gone", "site"}], "silent_peers": [URL]}
+//    "peer_forecasts": [{"url", "service", "scope", "by", "gone", "site"}], "silent_peers": [URL], "peers": [URL]}
 // Unknown values are absent. common/pages/peer_reports.h reads it.
 std::string ReportJson(const std::vector<Report>& reports, const ExporterState& exporter, const Now& now,
                        const std::vector<PeerState>& peers = {});

@@ -55,10 +55,11 @@ void AddClientGaps(const DataSetOptions& options, const CoverageGap::Entry& entr
 void AddReadPortsWithoutServer(const ClusterSnapshot& cluster, std::vector<CoverageGap>& gaps) {
   for (auto& session : cluster.routes.sessions)
     if (session.lacks_replica)
-      gaps.push_back({.why = "The read port of site " + session.site +
-                             " closes each connection, and that site has no replica. To serve reads from its leader, "
-                             "also after a promotion, set routes.ro_accepts_primary and replace HAProxy's check /replica with:",
-                      .commands = {"option httpchk GET /read-only"}});
+      gaps.push_back(
+          {.why = "The read port of site " + session.site +
+                  " closes each connection, and that site has no replica. To serve reads from its leader, "
+                  "also after a promotion, set routes.ro_accepts_primary and replace HAProxy's check /replica with:",
+           .commands = {"option httpchk GET /read-only"}});
 }
 
 std::string SqlIdentifier(const std::string& name) {

@@ -221,7 +221,7 @@ Result RunStatus(const CommandLine& command) {
   if (!command.operands.empty()) return Fail("status takes no NAME");
   const auto exporters = ChosenExporters(command, InDoubt::kSkip);
   if (!exporters.ok()) return Fail(exporters.status());
-  const Snapshot snapshot = ReadExporters(command.access, *exporters, Deadline::In(kSnapshotTimeout));
+  const Snapshot snapshot = ReadExportersAndPeers(command.access, *exporters, Deadline::In(kSnapshotTimeout));
   // The text lists the gaps too, and a terminal shows both streams.
   if (command.Has("json") || !isatty(STDOUT_FILENO))
     for (const std::string& gap : snapshot.gaps) Warn(gap);

@@ -1,13 +1,16 @@
 #include "exporters/sentinelctl/live/local_exporters.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
 #include <optional>
 #include <string_view>
 
+#include "common/system/descriptor.h"
 #include "common/system/state_files.h"
 #include "common/text/strings.h"
 
@@ -73,6 +76,19 @@ std::optional<fs::path> StateLeftBy(const std::string& program, const LocalFolde
   return std::nullopt;
 }
 
+// A running exporter holds its lock. Nothing is known about the lock of another user.
+bool MayBeHeld(const fs::path& lock) {
+  const Descriptor file(open(lock.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  if (file.fd() < 0) return errno != ENOENT;
+  return flock(file.fd(), LOCK_SH | LOCK_NB) != 0;
+}
+
+std::string AdviceOnState(const std::string& program, const fs::path& state) {
+  if (MayBeHeld(state.extension() == ".lock" ? state : state / (program + ".lock")))
+    return program + " has run here, as " + state.string() + " shows. If it listens elsewhere, name it with --exporter";
+  return program + " has run here. If it is no longer needed, delete " + state.string();
+}
+
 // A package gives its files the time of its build, which is before they were created here.
 bool WasWrittenHere(const fs::path& file) {
   struct statx found {};
@@ -88,11 +104,12 @@ std::string WhyRequired(const std::string& name, const LocalFolders& folders, In
   // Removing a package leaves its state and its links behind.
   if (!is_installed && !IsProgramIn(folders.own, program)) return "";
   if (const auto file = FileThatStarts(program, folders.root)) return program + " is enabled by " + file->string();
-  if (const auto state = StateLeftBy(program, folders))
-    return program + " has run here. If it is no longer needed, delete " + state->string();
+  if (const auto state = StateLeftBy(program, folders)) return AdviceOnState(program, *state);
   const bool has_systemd = HasEntry(folders.root / "run/systemd/system");
   if (!is_installed || has_systemd) return "";
-  if (const fs::path file = folders.root / "etc/sentinel" / (name + ".yml"); WasWrittenHere(file))
+  // Containers share a folder with the configurations of all exporters, including those that run on other hosts.
+  if (const fs::path file = folders.root / "etc/sentinel" / (name + ".yml");
+      folders.state.empty() && WasWrittenHere(file))
     return program + " is configured in " + file.string();
   if (in_doubt == InDoubt::kSkip) return "";
   return "Without systemd, it is unknown whether " + program + " should run. Name those that do with --exporter";
@@ -112,6 +129,9 @@ std::vector<ExporterAddress> LocalAddresses(const LocalFolders& folders, InDoubt
   for (const std::string name : {"postgres-ha", "redis-sentinel", "pihole", "backup-status", "site-probe"}) {
     const std::string why = WhyRequired(name, folders, in_doubt);
     all.push_back({.url = "127.0.0.1:" + std::to_string(port++), .required = !why.empty(), .why_required = why});
+    const std::string program = name + "-exporter";
+    if (!folders.state.empty() && MayBeHeld(folders.state / (program + ".lock")))
+      all.back().program_in_other_container = program;
   }
   return all;
 }

@@ -33,12 +33,16 @@ struct Snapshot {
 
 struct ExporterAddress {
   std::string url;
-  bool required;                  // Otherwise a closed port means that the exporter is not in use.
-  std::string why_required = {};  // It follows the error if the port is closed.
+  bool required;                                // Otherwise a closed port means that the exporter is not in use.
+  std::string why_required = {};                // It follows the error if the port is closed.
+  std::string program_in_other_container = {};  // Set if it shares the state volume, and has not stopped.
 };
 
 // Queries the exporters concurrently.
 Snapshot ReadExporters(const Access& access, const std::vector<ExporterAddress>& exporters, const Deadline& deadline);
+// The same, but if an exporter runs in another container, it also queries the peers of those that respond.
+Snapshot ReadExportersAndPeers(const Access& access, const std::vector<ExporterAddress>& exporters,
+                               const Deadline& deadline);
 // Adds the /report of the exporter at `url`.
 void AddReports(const std::string& url, PeerReports reports, Snapshot& snapshot);
 // Adds unknown forecasts for the services that only a peer of the queried exporters monitors.

@@ -7,7 +7,9 @@
 #include <mutex>
 
 #include "common/system/errors.h"
+#include "common/text/json_writer.h"
 #include "exporters/sentinelctl/command.h"
+#include "exporters/sentinelctl/live/snapshot.h"
 #include "exporters/sentinelctl/prometheus.h"
 #include "tests/support/files.h"
 #include "tests/support/peer.h"
@@ -196,6 +198,31 @@ TEST_F(Client, QueriesShareOneConnectionAndAcceptCompression) {
   EXPECT_TRUE(prometheus.At(1, "up").ok());
   EXPECT_TRUE(prometheus.Within({{"env", "test"}}).At(2, "up").ok());
   EXPECT_EQ(server.connections(), 1);
+}
+
+std::string ReportResponse(const std::string& program, const std::vector<std::string>& peers = {}) {
+  const JsonObject report = {{"name", program}, {"now", JsonObject{{"grade", "good"}}}};
+  const JsonObject all = {{"program", program},
+                          {"id", program},
+                          {"reports", JsonArray(1, report)},
+                          {"peers", JsonArray(peers.begin(), peers.end())}};
+  return "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + JsonValue(all).text();
+}
+
+TEST_F(Client, FindsTheExportersOfOtherContainersAmongThePeers) {
+  Server other(ReportResponse("other"));
+  Server published(ReportResponse("own"));
+  Server own(ReportResponse("own", {published.Url(), other.Url()}));
+  const std::string closed = Server(kOk).Url();
+  const auto read = [&](const std::string& program) {
+    const ExporterAddress elsewhere{.url = closed, .required = true, .program_in_other_container = program};
+    return ReadExportersAndPeers({}, {{.url = own.Url(), .required = true}, elsewhere}, Deadline::In(10s));
+  };
+  EXPECT_THAT(read("other").gaps, testing::IsEmpty());
+  EXPECT_THAT(read("other").services, testing::SizeIs(2));
+  EXPECT_THAT(read("no peer").gaps, testing::SizeIs(1));
+  // An exporter of another host does not stand in for one that has stopped.
+  EXPECT_THAT(read("").gaps, testing::SizeIs(1));
 }
 
 }  // namespace sentinelctl::client_test

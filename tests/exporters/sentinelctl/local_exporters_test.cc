@@ -3,8 +3,10 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
+#include "common/system/descriptor.h"
 #include "tests/support/files.h"
 
 namespace sentinelctl::local_exporters_test {
@@ -36,7 +38,9 @@ class Machine {
   void Link(const std::string& file, const std::string& target) { fs::create_symlink(target, WithFolder(file)); }
 
   std::vector<ExporterAddress> All(InDoubt in_doubt) const {
-    return LocalAddresses({.root = root_.path(), .own = root_ / "opt/bin", .state = root_ / "state"}, in_doubt);
+    const fs::path state = root_ / "state";
+    return LocalAddresses({.root = root_.path(), .own = root_ / "opt/bin", .state = fs::exists(state) ? state : ""},
+                          in_doubt);
   }
   std::vector<std::string> Required(InDoubt in_doubt = InDoubt::kSkip) const {
     std::vector<std::string> urls;
@@ -93,6 +97,27 @@ TEST(LocalExporters, OneThatAnotherServiceStartsOrThatHasRunIsRequired) {
       machine.Write(file, text);
       EXPECT_THAT(machine.Required(), ElementsAre(kPostgres)) << file;
     }
+}
+
+TEST(LocalExporters, OnlyTheStateOfAStoppedOneMayBeDeleted) {
+  for (const std::string folder : {"state", "var/lib/sentinel", "var/lib/postgres-ha-exporter"}) {
+    Machine machine(false);
+    const Descriptor lock(open(machine.Write(folder + "/postgres-ha-exporter.lock").c_str(), O_RDWR | O_CLOEXEC));
+    EXPECT_THAT(machine.All(InDoubt::kSkip).at(0).why_required, HasSubstr("delete"));
+    EXPECT_THAT(machine.All(InDoubt::kSkip).at(0).program_in_other_container, IsEmpty());
+    ASSERT_EQ(flock(lock.fd(), LOCK_EX | LOCK_NB), 0);
+    const ExporterAddress running = machine.All(InDoubt::kSkip).at(0);
+    EXPECT_TRUE(running.required);
+    EXPECT_THAT(running.why_required, testing::Not(HasSubstr("delete")));
+    EXPECT_EQ(running.program_in_other_container, folder == "state" ? "postgres-ha-exporter" : "");
+  }
+}
+
+TEST(LocalExporters, AContainerAlsoHasTheConfigurationsOfOtherHosts) {
+  Machine machine(false);
+  machine.Write("state/postgres-ha-exporter.lock");
+  machine.Write("etc/sentinel/pihole.yml", "piholes: []\n");
+  EXPECT_THAT(machine.Required(), ElementsAre(kPostgres));
 }
 
 TEST(LocalExporters, ARemovedOneIsNotRequired) {
