@@ -18,6 +18,9 @@ constexpr char kUnaffectedYet[] = "are not affected yet.";
 constexpr char kCompareOutages[] =
     "Read FTL.log at the times of the outages on this page. If FTL starts anew each time, look for a crash report or a "
     "lack of memory. Otherwise check the load of its machine and its network.";
+constexpr char kKillIfHung[] =
+    "Check that its machine is up, and run dig pi.hole @127.0.0.1 there. If that fails too, kill pihole-FTL, and start "
+    "it again. Otherwise check dns.listeningMode and the firewall.";
 
 enum Row {
   kInconclusive,
@@ -33,9 +36,10 @@ enum Row {
   kSettingsDiffer,
   kApiPathFails,
   kOtherServerResponds,
-  kApiNeverReached,
+  kApiFails,
   kApiClosed,
   kApiSilent,
+  kApiBusy,
   kApiDenied,
   kLowSpace,
   kProbeFails,
@@ -119,8 +123,8 @@ const PiholeCause kCauses[] = {
       FaultLevel::kDefect},
      kNewAds},
     {{"settings_differ", "it differs from the reference",
-      "Check that the reference is right, because a sync overwrites the others. Then run the sync, or list an intended "
-      "difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).",
+      "Check that the reference is right, because a sync overwrites the others. Then run the sync, followed by "
+      "pihole -g on the others, or list an intended difference under accept_differences (SENTINEL_ACCEPT_DIFFERENCES).",
       "PiholeConfigDrift", FaultLevel::kDefect},
      "may get other responses than from the reference."},
     {{"api_path_fails", "its warnings or settings cannot be read", "Check FTL.log, and any proxy in front of its API.",
@@ -129,19 +133,23 @@ const PiholeCause kCauses[] = {
     {{"other_server_responds", "its DNS engine has failed, and another program responds in its place",
       "Find out which program holds its port 53.", "PiholeDnsEngineFailed", FaultLevel::kDefect},
      kMaybeUnaffected},
-    {{"api_never_reached", "its API was never reached",
-      "Check that the port in its URL matches its setting webserver.port.", "PiholeApiDead", FaultLevel::kDefect},
+    {{"api_fails", "its API returns an error",
+      "Read FTL.log and the log of any proxy, and check that its URL leads to the Pi-hole (SENTINEL_API_URL).",
+      "PiholeApiDead", FaultLevel::kDefect},
      kUnaffected},
-    {{"api_closed", "its API refuses connections",
-      "Check whether its web server still listens on that port (webserver.port), and read webserver.log.",
+    {{"api_closed", "no connection to its API succeeds",
+      "Check that its URL matches webserver.port and that no firewall blocks it. Then read webserver.log.",
       "PiholeApiDead", FaultLevel::kDefect},
      kUnaffected},
     {{"api_silent", "its API does not respond in time",
       "Check its load, and read webserver.log. If the API is only slow, raise api.timeout (SENTINEL_API_TIMEOUT).",
       "PiholeApiDead", FaultLevel::kDefect},
      kUnaffected},
+    {{"api_denied", "its API refuses every new login", "Find the client that logs in again and again.",
+      "PiholeApiDenied", FaultLevel::kDefect},
+     kUnaffected},
     {{"api_denied", "its API rejects the exporter",
-      "Correct its URL, password or certificate in the exporter's configuration, or free an API session. "
+      "Correct its URL, password or certificate in the exporter's configuration. "
       "The variables are SENTINEL_API_URL, PIHOLE_PASSWORD and SENTINEL_API_TLS_CA_FILE.",
       "PiholeApiDenied", FaultLevel::kDefect},
      kUnaffected},
@@ -183,42 +191,45 @@ const PiholeCause kCauses[] = {
     {{"lists_empty", "its lists are empty", "Run pihole -g on that Pi-hole.", "PiholeFilteringBroken",
       FaultLevel::kDefect},
      kAds},
-    {{"lists_unreadable", "it cannot read its lists", "Check its disk and gravity.db, then run pihole -g.",
+    {{"lists_unreadable", "it cannot read its lists",
+      "Stop any sync from it. If gravity.db is missing, copy the newest backup there. Then run pihole -g.",
       "PiholeGravityUnreadable", FaultLevel::kDefect},
      kAds},
     {{"default_group_off", "its group Default is disabled",
       "Find out why that group was disabled, then enable it again.", "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
-    {{"not_blocking", "it resolves names, but does not block ads", "Run pihole reloadlists on that Pi-hole.",
+    {{"not_blocking", "it resolves names, but does not block ads", "Run pihole -g on that Pi-hole.",
       "PiholeFilteringBroken", FaultLevel::kDefect},
      kAds},
     {{"blocking_off", "blocking is disabled", "Find out why it was disabled, then run pihole enable on that Pi-hole.",
       "PiholeBlockingOff", FaultLevel::kDefect},
      kAds},
-    {{"upstream_refuses", "its upstream refuses its queries",
-      "Allow the Pi-hole's address in the upstream's access list, or configure another upstream.", "PiholeUpstreamDead",
-      FaultLevel::kDefect},
+    {{"upstream_refuses", "it refuses new names",
+      "Check that it has an upstream (dns.upstreams) and a route there, and that the upstream allows its address.",
+      "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"upstream_fails", "new names fail with SERVFAIL",
       "Either its upstream fails, or its own DNSSEC validation does, often because its clock is wrong. Check its clock "
       "and pihole.log, then the upstream.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
-    {{"same_address", "its upstream returns the same address for every name, as some routers do when they are offline",
-      "Check the internet connection. If a probe expects a certain address, check that record instead.",
+    {{"same_address", "names get an unexpected response, such as the same address for all",
+      "Check the internet connection, because some routers respond like that while they are offline. If a probe "
+      "expects a certain address, check that record instead.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      kFromCache},
     {{"wrong_answer", "a name that must resolve gets no valid address",
       "Check whether the probe's name still exists, and whether a local record or the upstream hides it.",
       "PiholeUpstreamDead", FaultLevel::kDefect},
      "may not be able to resolve other names either."},
-    {{"upstream_silent", "its upstream does not respond", "Check the upstream, or configure another one.",
-      "PiholeUpstreamDead", FaultLevel::kDefect},
+    {{"upstream_silent", "its upstream does not respond",
+      "Check the internet connection and the upstream, or configure another one.", "PiholeUpstreamDead",
+      FaultLevel::kDefect},
      kFromCache},
     {{"fails_often", "it fails to resolve names repeatedly", kCompareOutages, "ServiceFailsOften", FaultLevel::kDefect},
      "get frequent errors."},
     {{"blocks_everything", "it blocks well-known names that it used to resolve",
-      "Run pihole -q google.com to find the list or regular expression that matches, and disable it.", "PiholeDown",
+      "Open its admin page by its IP address, search its lists for google.com, and disable what matches.", "PiholeDown",
       FaultLevel::kDefect},
      "have no DNS."},
     {{"router_rate_limited", "it refuses all queries of the router, which exceeds dns.rateLimit",
@@ -229,32 +240,27 @@ const PiholeCause kCauses[] = {
       "If the exporter and your clients are in that network, change dns.listeningMode.", "PiholeDown",
       FaultLevel::kDefect},
      kWaits},
-    {{"dns_engine_dead", "its DNS server does not respond, although its API does",
+    {{"dns_engine_dead", "its DNS server is silent or fails, although its API responds",
       "It may ignore this network (dns.listeningMode), a firewall may block port 53, or another process may hold that "
       "port. Its diagnosis page reports an ignored network and a port conflict.",
       "PiholeDnsEngineFailed", FaultLevel::kDefect, "PiholeDown"},
      kWaits},
-    {{"hung", "it accepts connections, but never responds",
-      "Run dig pi.hole @127.0.0.1 on that Pi-hole. If that times out too, kill pihole-FTL. systemd then restarts it.",
-      "PiholeDown", FaultLevel::kDefect},
-     kWaits},
-    {{"stopped", "it refuses connections: pihole-FTL is not running", "Start pihole-FTL on that Pi-hole.", "PiholeDown",
+    {{"hung", "it accepts connections, but never responds", kKillIfHung, "PiholeDown", FaultLevel::kDefect}, kWaits},
+    {{"stopped", "its DNS port is closed",
+      "Start pihole-FTL on that Pi-hole. If it is running, read FTL.log, and check the firewall.", "PiholeDown",
       FaultLevel::kDefect},
      kWaits},
     {{"not_found", "it is unreachable: its name does not resolve, or there is no route to it",
       "Check its address in the exporter's configuration (dns or SENTINEL_DNS), then its network.", "PiholeDown",
       FaultLevel::kDefect},
      kWaits},
-    {{"host_down", "its machine does not respond", "Check its power and its network.", "PiholeDown",
-      FaultLevel::kDefect},
+    {{"host_down", "neither its DNS server nor its API is reachable", "Check its power, its network and its firewall.",
+      "PiholeDown", FaultLevel::kDefect},
      kWaits},
     {{"dns_fails", "it returns an error for every query",
       "Check which program listens on its port 53, and read its log.", "PiholeDown", FaultLevel::kDefect},
      kWaits},
-    {{"dns_dead", "its DNS server does not respond",
-      "Check that pihole-FTL runs, that dns.listeningMode includes this network, and that no firewall blocks port 53.",
-      "PiholeDown", FaultLevel::kDefect},
-     kWaits},
+    {{"dns_dead", "its DNS server does not respond", kKillIfHung, "PiholeDown", FaultLevel::kDefect}, kWaits},
     {{"route_not_blocking", "this address resolves names, but does not block ads",
       "Check the Pi-hole that holds it, and whether another resolver responds there.", "PiholeFilteringBroken",
       FaultLevel::kDefect},
@@ -358,10 +364,13 @@ bool FailsWithProcess(ApiState api) {
 
 std::optional<Diagnosis> OfApi(const CauseFacts& f) {
   if (!f.known.api || (f.may_have_crashed && FailsWithProcess(*f.known.api))) return std::nullopt;
-  if (f.state == PiholeState::kApiDenied) return Diagnosis{.cause = &kCauses[kApiDenied], .api_error = f.known.api};
+  const bool is_busy = f.known.api == ApiState::kSeatsExhausted || f.known.api == ApiState::kRateLimited;
+  if (f.state == PiholeState::kApiDenied)
+    return Diagnosis{.cause = &kCauses[is_busy ? kApiBusy : kApiDenied], .api_error = f.known.api};
   if (f.state != PiholeState::kApiDeadDnsAlive) return std::nullopt;
   if (f.known.api == ApiState::kTimeout) return Diagnosis{&kCauses[kApiSilent]};
-  return Diagnosis{&kCauses[f.api_reached ? kApiClosed : kApiNeverReached]};
+  const bool is_closed = f.known.api == ApiState::kUnreachable || f.known.api == ApiState::kNoConnection;
+  return Diagnosis{.cause = &kCauses[is_closed ? kApiClosed : kApiFails], .detail = f.api_error};
 }
 
 }  // namespace
@@ -458,9 +467,8 @@ std::string_view ApiStateWords(ApiState state) {
     case ApiState::kOk:
       return "up";
     case ApiState::kUnreachable:
-      return "not reachable";
     case ApiState::kNoConnection:
-      return "refuses connections";
+      return "not reachable";
     case ApiState::kTimeout:
       return "no response in time";
     case ApiState::kTlsError:

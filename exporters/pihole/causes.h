@@ -53,7 +53,7 @@ struct CauseFacts {
   bool unsent = false;  // No query left this host, for lack of a route or an address.
   bool refuses_us = false;
   bool never_responded = false;   // Over DNS, so its silence proves nothing.
-  bool api_reached = false;       // The API has responded at least once.
+  std::string api_error;          // Of its last poll.
   bool may_have_crashed = false;  // DNS may have failed together with the API.
   bool lists_empty = false, lists_unreadable = false;
   bool default_group_off = false;

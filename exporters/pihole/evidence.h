@@ -33,6 +33,7 @@ struct ApiLook {
   ApiState state = ApiState::kDisabled;
   ApiTraffic traffic;                            // since the last look
   std::shared_ptr<const ApiSnapshot> snapshot;   // never null
+  std::string error = {};                        // Why the poll failed.
 };
 
 // The seat that the API at `url` gave us, to be kept over a restart; "" = none.

@@ -1,5 +1,7 @@
 #include "exporters/pihole/state.h"
 
+#include <algorithm>
+
 namespace {
 
 constexpr std::pair<ApiState, std::string_view> kApiNames[] = {
@@ -52,53 +54,39 @@ bool Failed(const std::optional<ProbeOutcome>& o) {
   return o && IsFailure(*o);
 }
 
-// Whatever it says.
-bool Answers(ApiState api) {
-  switch (api) {
-    case ApiState::kOk:
-    case ApiState::kTlsError:
-    case ApiState::kRedirect:
-    case ApiState::kAuthFailed:
-    case ApiState::kTotpRequired:
-    case ApiState::kSeatsExhausted:
-    case ApiState::kRateLimited:
-    case ApiState::kHttpError:
-    case ApiState::kBadResponse:
-    case ApiState::kSessionRejected:
-      return true;
-    case ApiState::kUnreachable:
-    case ApiState::kNoConnection:
-    case ApiState::kTimeout:
-    case ApiState::kDisabled:
-      break;
-  }
-  return false;
+// The few errors that concern the exporter's login or its view of the server. Any client would get the others.
+bool DeniesLogin(ApiState api) {
+  using enum ApiState;
+  constexpr ApiState kStates[] = {kTlsError,       kRedirect,    kAuthFailed,     kTotpRequired,
+                                  kSeatsExhausted, kRateLimited, kSessionRejected};
+  return std::ranges::count(kStates, api) > 0;
 }
 
-// DNS gave no message at all.
+// An error may come from a reverse proxy, which outlives FTL. FTL reports a failed DNS engine without a login.
+bool FtlResponds(const StateFacts& f) {
+  return f.api == ApiState::kOk || (f.api && DeniesLogin(*f.api) && f.blocking == Blocking::kFailure);
+}
+
+// DNS gave no message at all. Queries to a machine without power time out and find no route by turns.
 PiholeState SilentState(const StateFacts& f) {
-  if (!f.api || f.api == ApiState::kDisabled)
-    return f.resolve == ProbeOutcome::kConnectionRefused ? PiholeState::kStopped
-           : f.resolve == ProbeOutcome::kUnreachable     ? PiholeState::kHostDown
-                                                         : PiholeState::kDnsDead;
-  if (Answers(*f.api)) return PiholeState::kDnsDeadApiAlive;
-  if (f.api == ApiState::kNoConnection) return PiholeState::kHostDown;
-  if (f.api == ApiState::kTimeout)
-    return f.resolve == ProbeOutcome::kTimeout ? PiholeState::kHung : PiholeState::kDnsDead;
-  return f.resolve == ProbeOutcome::kUnreachable ? PiholeState::kHostDown : PiholeState::kStopped;
+  if (FtlResponds(f)) return PiholeState::kDnsDeadApiAlive;
+  const bool is_closed = f.resolve == ProbeOutcome::kConnectionRefused;
+  if (f.api == ApiState::kTimeout && !f.unsent) return is_closed ? PiholeState::kDnsDead : PiholeState::kHung;
+  if (is_closed) return PiholeState::kStopped;
+  return f.unsent || f.api == ApiState::kNoConnection ? PiholeState::kHostDown : PiholeState::kDnsDead;
 }
 
 // It answers, and does not resolve.
 PiholeState NotResolving(const StateFacts& f) {
   if (f.useful) return PiholeState::kUpstreamDead;
-  return f.api && Answers(*f.api) ? PiholeState::kDnsDeadApiAlive : PiholeState::kDnsDead;
+  return FtlResponds(f) ? PiholeState::kDnsDeadApiAlive : PiholeState::kDnsDead;
 }
 
 // It resolves and blocks.
 PiholeState WorkingState(const StateFacts& f) {
   const ApiState api = f.api.value_or(ApiState::kOk);
   if (api == ApiState::kOk || api == ApiState::kDisabled) return PiholeState::kOk;
-  return Answers(api) ? PiholeState::kApiDenied : PiholeState::kApiDeadDnsAlive;
+  return DeniesLogin(api) ? PiholeState::kApiDenied : PiholeState::kApiDeadDnsAlive;
 }
 
 }  // namespace

@@ -18,10 +18,8 @@ extern const std::vector<std::string_view> kApiStates;
 
 // Label `state` of pihole_state: one is 1. By DNS first; the API only tells why.
 //   ok                    resolves and blocks, and the API, if it is configured, answers
-//   api_dead_dns_alive    resolves and blocks; the API takes connections and says nothing, or does
-//                         not listen: restart pihole-FTL, its web server does not come back
-//   api_denied            resolves and blocks; the API answers and tells nothing: it does not let
-//                         us in (password, seats, TLS), sends us elsewhere, or is not Pi-hole's
+//   api_dead_dns_alive    resolves and blocks; the API is silent or closed, or returns an error to any client
+//   api_denied            resolves and blocks; the API refuses the login (password, seats, TLS), or redirects
 //   filtering_broken      resolves, and an ad is not blocked although blocking is on
 //   blocking_off          blocking was switched off on purpose, and an ad is not blocked, whatever
 //                         else fails; or it resolves, and the ad has no answer
@@ -30,7 +28,7 @@ extern const std::vector<std::string_view> kApiStates;
 //                         has port 53 (which may resolve, but does not block), or it lets nobody ask from
 //                         where we are
 //   hung                  takes connections and says nothing, DNS neither
-//   stopped               the host refuses both
+//   stopped               the DNS port is closed, and FTL's API does not respond
 //   host_down             nothing comes back at all
 //   dns_dead              DNS says nothing of use, and the API cannot tell more
 //   rate_limited          serves the exporter, but refuses the router that forwards for its clients
@@ -54,6 +52,7 @@ struct StateFacts {
   bool useful = false;                   // and one, lately, by what was to be known: an address, a block
   std::optional<ApiState> api;           // absent: not known
   std::optional<Blocking> blocking;      // by the API
+  bool unsent = false;                   // No query left this host, for lack of a route or an address.
 };
 // Absent as long as DNS has not been looked at, while it refuses us alone (dns.rateLimit), and while it resolves but does not say whether it
 // blocks: the questions for ads get no answer, and only they.

@@ -37,7 +37,10 @@ ApiState ApiClient::StateOfError(const absl::Status& status) const {
   }
   if (IsRefused(status)) return ApiState::kUnreachable;
   if (http_.trace().fault == HttpFault::kTls) return ApiState::kTlsError;
-  return http_.connected() ? ApiState::kBadResponse : ApiState::kUnreachable;
+  if (http_.connected()) return ApiState::kBadResponse;
+  // The network may report a missing machine before the connection times out. Both mean the same.
+  const bool host_is_missing = absl::IsUnavailable(status) && NetworkFaultOf(status) == NetworkFault::kNone;
+  return host_is_missing ? ApiState::kNoConnection : ApiState::kUnreachable;
 }
 
 // With what may be behind it, where a connection was taken and closed again.
@@ -104,6 +107,6 @@ absl::Status ApiClient::Refusal(const Request& request, const HttpReply& reply) 
     case ApiState::kRateLimited:
       return absl::UnavailableError(what + ": too many logins from all clients together");
     default:
-      return absl::DataLossError(what);
+      return absl::DataLossError(what + QuotedError(reply.body));
   }
 }

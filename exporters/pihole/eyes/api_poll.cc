@@ -132,7 +132,7 @@ ApiPoll::Result ApiPoll::Poll(const Deadline& deadline) {
   if (!session_.shut_out() && (state == ApiState::kHttpError || state == ApiState::kBadResponse))
     mode_ = Given(options_.mode);
   result.look = {state, client_.TakeTraffic(),
-                 std::make_shared<const ApiSnapshot>(snapshot_)};
+                 std::make_shared<const ApiSnapshot>(snapshot_), std::string(result.status.message())};
   return result;
 }
 

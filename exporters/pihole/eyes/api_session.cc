@@ -97,6 +97,8 @@ absl::Status ApiSession::Login(bool totp, const Deadline& deadline) {
   if (!reply.ok()) return NoteUnanswered(reply.status());
   LoginAnswer answer = ReadLogin(reply->code, reply->body);
   client_.CountLogin(answer.state == ApiState::kOk ? "ok" : "refused");
+  if (answer.state == ApiState::kHttpError)  // The message is left out, because it might repeat the password.
+    return Deny(answer.state, "the login fails with HTTP status " + std::to_string(reply->code));
   if (answer.state != ApiState::kOk) return Deny(answer.state, WordsOf(answer.state, totp));
   Take(answer.sid);
   if (!sid_.empty()) pace_.Accepted(means_.clock());

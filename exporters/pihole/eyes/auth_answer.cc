@@ -1,6 +1,7 @@
 #include "exporters/pihole/eyes/auth_answer.h"
 
 #include "common/json.h"
+#include "common/utf8.h"
 
 namespace {
 
@@ -42,6 +43,13 @@ ApiState StateOfAnswer(int code, std::string_view body) {
   auto json = Json::Parse(body);
   return ErrorIn(json)["key"].String() == "api_seats_exceeded" ? ApiState::kSeatsExhausted
                                                                : ApiState::kRateLimited;
+}
+
+std::string QuotedError(std::string_view body) {
+  constexpr std::size_t kMaxBytes = 120;
+  const auto json = Json::Parse(body);
+  const std::string_view message = ErrorIn(json)["message"].String().value_or("");
+  return message.empty() ? "" : ": " + Abbreviate(message, kMaxBytes);
 }
 
 LoginAnswer ReadLogin(int code, std::string_view body) {

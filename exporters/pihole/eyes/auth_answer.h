@@ -20,6 +20,9 @@ absl::StatusOr<AuthAnswer> ReadAuth(std::string_view body);
 // for 401 and 403, kSeatsExhausted or kRateLimited for 429 by its words, else kHttpError.
 ApiState StateOfAnswer(int code, std::string_view body);
 
+// Returns ": " and the API's own message, or nothing if `body` has none.
+std::string QuotedError(std::string_view body);
+
 // How a login ended, and its SID. kOk without a SID: no password is set, whatever the message says.
 // kTotpRequired: our password is no app password.
 struct LoginAnswer {

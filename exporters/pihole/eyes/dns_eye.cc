@@ -136,13 +136,14 @@ DnsEye::Probes DnsEye::AskDue(const Deadline& deadline, Instant now, bool& count
     look.status = AskAll({knock}, DnsTransport::kUdp, false, deadline, look, udp_wait_.sends_of_knock());
     ProbeSeen& seen = look.probes[0];
     seen.refuses_us = seen.refused && pace_.refused_us();
-    if (!look.status.ok() || pace_.EndsAsBefore(seen)) return {knock};
+    if (pace_.EndsAsBefore(seen)) return {knock};
   }
   Probes udp, tcp;
   for (auto* probe : due)
     if (probe != knock) (probe->transport == DnsTransport::kTcp ? tcp : udp).push_back(probe);
   counters = !udp.empty() && pace_.CountersDue(now);
-  if (!udp.empty()) look.status = AskAll(udp, DnsTransport::kUdp, counters, deadline, look);
+  const int sends = knock == nullptr && pace_.was_silent() ? udp_wait_.sends_of_knock() : 2;
+  if (!udp.empty()) look.status = AskAll(udp, DnsTransport::kUdp, counters, deadline, look, sends);
   if (!look.status.ok() || tcp.empty()) return due;
   auto status = AskAll(tcp, DnsTransport::kTcp, false, deadline, look);
   if (udp.empty() && knock == nullptr) look.status = status;  // else it did answer

@@ -25,6 +25,7 @@ void ApiFacts::Configure(bool enabled, Duration interval) {
 void ApiFacts::Step(const ApiLook& look, Instant end, const Now& now) {
   state_.See(look.state, end, HoldsFor(interval_));
   snapshot_ = look.snapshot;
+  error_ = look.error;
   TakeTraffic(look.traffic);
   TakeStart(*snapshot_, now);
   for (auto& [path, succeeded] : snapshot_->paths)
@@ -111,10 +112,6 @@ bool ApiFacts::DefaultGroupIsOff(Instant now) const {
 
 bool ApiFacts::BlocksNothing(Instant now) const {
   return blocking(now) == Blocking::kDisabled || ListsAreEmpty(now) || ListsAreUnreadable(now) || DefaultGroupIsOff(now);
-}
-
-bool ApiFacts::reached() const {
-  return std::any_of(totals_.requests.begin(), totals_.requests.end(), [](auto& code) { return code.first != "0"; });
 }
 
 namespace {

@@ -43,7 +43,7 @@ class ApiFacts {
   // Whether requests for this path fail, and none has succeeded for 15 minutes.
   bool KeepsFailing(const std::string& path, Instant now) const;
   bool DefaultGroupIsOff(Instant now) const;
-  bool reached() const;  // it has ever answered
+  const std::string& error() const { return error_; }  // Of the last poll.
   ApiState last_state() const { return state_.Last() ? *state_.Last() : ApiState::kDisabled; }
   // Whether the last look ended after `at`; one without an API need not look.
   bool LookedSince(Instant at) const { return !enabled_ || state_.end() >= at; }
@@ -60,6 +60,7 @@ class ApiFacts {
   Duration interval_{};
   std::shared_ptr<const ApiSnapshot> snapshot_ = std::make_shared<ApiSnapshot>();
   Seen<ApiState> state_;
+  std::string error_;
   std::optional<double> start_unix_seconds_;
   QueryCounters queries_;
   Instant history_at_ = Instant();  // of the history that was counted last

@@ -12,6 +12,7 @@ bool Filters(const ProbeOptions& probe) { return probe.expect == ProbeExpectatio
 // Whether only who works can have said this. Who says of every name that there is none is no help,
 // and passes where any answer is expected.
 bool IsUseful(const ProbeOptions& probe, ProbeOutcome outcome) {
+  if (probe.transport == DnsTransport::kTcp && !probe.mandatory) return false;  // It may be older than the failure.
   if (probe.expect != ProbeExpectation::kAddress && !Filters(probe)) return false;
   return outcome == ProbeOutcome::kPassed || outcome == ProbeOutcome::kStale ||
          outcome == ProbeOutcome::kNotBlocked || outcome == ProbeOutcome::kUnlisted ||

@@ -87,10 +87,10 @@ const ProbeOptions* DnsPace::Hurried(Instant now) const {
 }
 
 const ProbeOptions* DnsPace::Knock(Instant now) const {
-  if (!looked_) return nullptr;
+  const bool others_expire = now - whole_ >= 5 * interval_ / 2;
+  if (!looked_ || others_expire) return nullptr;
   if (answered_ && !refused_us_) {
-    const bool whole = now - whole_ >= 5 * interval_ / 2;  // before what the others told is too old
-    const ProbeOptions* hurried = whole ? nullptr : Hurried(now);
+    const ProbeOptions* hurried = Hurried(now);
     return hurried != nullptr && hurried->transport == DnsTransport::kUdp ? hurried : nullptr;
   }
   auto first = std::find_if(probes_.begin(), probes_.end(), [](auto& probe) {

@@ -13,7 +13,7 @@
 // decides begins to fail they come every two seconds, for five minutes or until it passes again, and ask that
 // question alone: the others have their turn now and then, for what they tell lasts three intervals. So a
 // failure costs no more than half as many questions again as calm times do, whatever fails, and its end is
-// seen within two seconds. Who refuses us is asked less: one question each interval. Each such probe has five
+// seen within two seconds. Who refuses us is asked less: mostly one question each interval. Each such probe has five
 // minutes of its own: one that fails for good (no upstream, ever) costs nothing more after them, and does not
 // hide the failure of another.
 
@@ -45,10 +45,11 @@ class DnsPace {
   // While one that decides fails, the others over UDP come along: they tell why.
   std::vector<const ProbeOptions*> Due(Instant now) const;
   // What to ask first, and nothing else as long as it ends as it did: while that one fails, or nothing is
-  // answered, or all is refused. Null: no need.
+  // answered, or all is refused. Null if a whole poll is due, because one query does not show that the cause has changed.
   const ProbeOptions* Knock(Instant now) const;
   bool EndsAsBefore(const ProbeSeen& seen) const;
   bool refused_us() const { return refused_us_; }  // in the last look
+  bool was_silent() const { return looked_ && !answered_; }
   // Whether the CHAOS counters come along: at their interval, half as often while it fails.
   bool CountersDue(Instant now) const;
   void Looked(const DnsLook& look, bool counters, Instant begin);

@@ -56,7 +56,7 @@ CauseFacts Piholes::CauseFactsOf(const Watched& watched, const Now& now) const {
   facts.unsent = watched.unsent;
   facts.refuses_us = watched.dns.refuses_us();
   facts.never_responded = !facts.known.answered && watched.dns.Resolves(at).IsUnknown();
-  facts.api_reached = watched.api.reached();
+  facts.api_error = watched.api.error();
   const Duration state_age = FromSeconds(now.unix_seconds - watched.state_since_unix_seconds);
   const bool is_recovering = watched.service.RecentDowntime(now).outages > 0 &&
                              state_age < std::max(kApiRecovery, HoldsFor(options_.intervals.fast));

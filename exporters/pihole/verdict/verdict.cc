@@ -318,6 +318,7 @@ std::optional<PiholeState> Piholes::StateOfWatched(const Watched& watched, Insta
   auto silent = watched.dns.silent_since();
   if (!silent || watched.api.LookedSince(*silent)) facts.api = watched.api.state(now);
   facts.blocking = watched.api.blocking(now);
+  facts.unsent = watched.unsent;
   facts.useful = facts.useful && !watched.blocks_everything;  // Its upstream is not to blame.
   if (watched.dns.Resolves(now).IsNo() || !watched.Resolves(now).IsNo()) return StateOf(facts);
   return PiholeState::kRateLimited;

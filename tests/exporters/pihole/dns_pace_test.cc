@@ -13,7 +13,7 @@ using enum ProbeOutcome;
 using testing::ElementsAre;
 
 // One look after the other at an eye's pace. What is not answered takes its look a second, and is
-// sent twice.
+// sent twice, unless the silence is known.
 class Looks {
  public:
   explicit Looks(const std::vector<ProbeOptions>& probes = DefaultProbes(15s))
@@ -37,13 +37,14 @@ class Looks {
     asked_.clear();
     bool silent = false;
     auto ask = [&](const ProbeOptions* probe) {
+      if (probe->transport == DnsTransport::kTcp && std::ranges::none_of(look.probes, &ProbeSeen::answered)) return;
       ProbeSeen seen;
       seen.probe = probe->name;
       auto other = outcomes_.find(probe->name);
       seen.outcome = other == outcomes_.end() ? kPassed : other->second;
       seen.answered = IsAnswer(seen.outcome);
       seen.refuses_us = seen.outcome == kRefused;
-      seen.sent = seen.answered || look.probes.empty() ? 1 : 2;
+      seen.sent = seen.answered || look.probes.empty() || pace_.was_silent() ? 1 : 2;
       look.probes.push_back(seen);
       asked_.push_back(probe->name);
       sent_ += seen.sent;
@@ -76,7 +77,7 @@ TEST(PiholeDnsPace, SoonerForTheFirstFiveMinutesOfFailing) {
   looks.Become(Each(kTimeout));
   EXPECT_EQ(looks.Until(62), 2);  // the second look comes at once
   EXPECT_NEAR(looks.Until(360), 140, 10);  // every two seconds
-  EXPECT_THAT(looks.asked(), ElementsAre("resolve"));  // nothing else, until that is answered
+  EXPECT_THAT(looks.asked(), ElementsAre("resolve"));  // Whole polls are rare.
   EXPECT_EQ(looks.Until(960), 40);  // for good
   looks.Become({});
   looks.Until(975);

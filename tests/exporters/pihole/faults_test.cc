@@ -4,6 +4,7 @@
 
 #include "exporters/pihole/eyes/api_answers.h"
 #include "tests/exporters/pihole/agreement.h"
+#include "tests/exporters/pihole/api_polls.h"
 #include "tests/support/report.h"
 
 namespace faults_test {
@@ -110,6 +111,23 @@ TEST_F(PiholeFaults, TheApiIsBlamedOnlyIfItStaysDownAfterAFreeze) {
   EXPECT_THAT(Card().lead, testing::StartsWith("In the last 10 min, b did not resolve names for 3"));
   Run(600);
   EXPECT_THAT(Card().lead, HasSubstr("not affected"));
+}
+
+TEST_F(PiholeFaults, AnErrorThatAnyClientGetsIsQuotedAsTheServers) {
+  for (const auto& [code, words] : {std::pair("500", "Failed to read /etc/pihole/versions"), {"502", "status 502"}}) {
+    const FakePihole fake(R"({"api": ")" + std::string(code) + R"("})");
+    api_ = ApiState::kHttpError;
+    Run(45);
+    Feed(*piholes_, {{"api b", At(at_), At(at_)}, "b", Polls(fake).Poll()});
+    EXPECT_THAT(Causes(), ElementsAre("b api_fails PiholeApiDead"));
+    EXPECT_THAT(TextOf(Card()), testing::AllOf(HasSubstr(words), Not(HasSubstr("password"))));
+  }
+  api_ = ApiState::kSeatsExhausted;
+  Run(15);
+  EXPECT_THAT(TextOf(Card()), testing::AllOf(HasSubstr("every new login"), Not(HasSubstr("password"))));
+  api_ = ApiState::kOk;
+  Run(15);
+  EXPECT_THAT(Causes(), IsEmpty());
 }
 
 TEST_F(PiholeFaults, DisabledBlockingIsANoteUntilTheObjectiveHasPassed) {

@@ -49,7 +49,7 @@ std::vector<Home> Homes() {
       {"blocks nothing, and one ad of a dozen is gone", Internet(AdsThatAreServed()), "", "blocks none"},
       {"leads ads to a page on the Internet", Internet(Ads(0, all, "198.51.100.7")), "ok", ""},
       {"a router that answers everything", {"--address=/#/192.168.1.1"}, "upstream_dead", "same address"},
-      {"has nobody to ask", {"--host-record=pi.hole,127.0.0.1"}, "upstream_dead", "upstream"},
+      {"has nobody to ask", {"--host-record=pi.hole,127.0.0.1"}, "upstream_dead", "refuses new names"},
   };
 }
 

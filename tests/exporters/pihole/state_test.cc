@@ -27,8 +27,17 @@ const Row kMatrix[] = {
      {kConnectionRefused, kConnectionRefused, {}, false, false, ApiState::kDisabled, {}}},
     // host gone
     {"host_down", {kTimeout, kTimeout, kTimeout, false, false, ApiState::kNoConnection, {}}},
-    {"host_down", {kUnreachable, kUnreachable, {}, false, false, ApiState::kUnreachable, {}}},
-    {"host_down", {kUnreachable, kUnreachable, {}, false, false, {}, {}}},
+    {"host_down", {kUnreachable, kUnreachable, {}, false, false, ApiState::kNoConnection, {}}},
+    {"dns_dead", {kUnreachable, kUnreachable, {}, false, false, {}, {}}},
+    // FTL hangs while it restarts, and has closed only its web server.
+    {"dns_dead", {kTimeout, kTimeout, kTimeout, false, false, ApiState::kUnreachable, {}}},
+    // A reverse proxy or a firewall stands in front of the API of a stopped FTL.
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kHttpError, {}}},
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kBadResponse, {}}},
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kAuthFailed, {}}},
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kRedirect, {}}},
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kTlsError, {}}},
+    {"stopped", {kConnectionRefused, {}, {}, false, false, ApiState::kNoConnection, {}}},
     // FTL frozen: connections are taken, nothing is answered
     {"hung", {kTimeout, kTimeout, kTimeout, false, false, ApiState::kTimeout, {}}},
     {"dns_dead", {kConnectionRefused, {}, {}, false, false, ApiState::kTimeout, {}}},
@@ -39,8 +48,8 @@ const Row kMatrix[] = {
     // port 53 taken by another: DNS engine failed
     {"dns_dead_api_alive",
      {kTimeout, kTimeout, kTimeout, false, false, ApiState::kOk, Blocking::kFailure}},
-    {"dns_dead_api_alive", {kTimeout, kTimeout, {}, false, false, ApiState::kAuthFailed, {}}},
-    {"dns_dead_api_alive", {kTimeout, kTimeout, {}, false, false, ApiState::kBadResponse, {}}},
+    {"dns_dead_api_alive", {kTimeout, kTimeout, {}, false, false, ApiState::kAuthFailed, Blocking::kFailure}},
+    {"dns_dead", {kTimeout, kTimeout, {}, false, false, ApiState::kBadResponse, {}}},
     {"dns_dead_api_alive",
      {kPassed, kNotBlocked, kPassed, true, true, ApiState::kOk, Blocking::kFailure}},
     {"ok", {kPassed, kPassed, kPassed, true, true, ApiState::kOk, Blocking::kFailure}},
@@ -90,8 +99,8 @@ const Row kMatrix[] = {
     {"api_denied", {kPassed, kPassed, kPassed, true, true, ApiState::kRateLimited, {}}},
     {"api_denied", {kPassed, kPassed, kPassed, true, true, ApiState::kTlsError, {}}},
     {"api_denied", {kPassed, kPassed, kPassed, true, true, ApiState::kRedirect, {}}},
-    {"api_denied", {kPassed, kPassed, kPassed, true, true, ApiState::kHttpError, {}}},
-    {"api_denied", {kPassed, kPassed, kPassed, true, true, ApiState::kBadResponse, {}}},
+    {"api_dead_dns_alive", {kPassed, kPassed, kPassed, true, true, ApiState::kHttpError, {}}},
+    {"api_dead_dns_alive", {kPassed, kPassed, kPassed, true, true, ApiState::kBadResponse, {}}},
     {"dns_dead", {kTimeout, kTimeout, kTimeout, false, false, ApiState::kDisabled, {}}},
     {"dns_dead", {kTimeout, kTimeout, kTimeout, false, false, {}, {}}},
 };

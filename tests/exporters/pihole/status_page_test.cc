@@ -68,7 +68,7 @@ TEST(PiholesReport, GivesAdviceForEachCause) {
   EXPECT_EQ(now.lead, "Clients of a wait for a timeout on each query that they send there.");
   EXPECT_NE(RowOf(now, "Do now on a"), "");
   EXPECT_EQ(now.runbook, "PiholesDown") << "as the pager says";
-  EXPECT_EQ(RowOf(now, "Do now on b"), "Check the upstream, or configure another one.");
+  EXPECT_EQ(RowOf(now, "Do now on b"), "Check the internet connection and the upstream, or configure another one.");
 }
 
 TEST(PiholesReport, ListsEveryPossibleCause) {
@@ -93,7 +93,7 @@ TEST(PiholesReport, NeverRestartsAPiholeThatResolves) {
 // The silence may be that of the path from the exporter.
 TEST(PiholesReport, AsksForALocalQueryBeforeAHungPiholeIsKilled) {
   EXPECT_THAT(RowOf(Scene(Each(kTimeout), ApiState::kTimeout).Seen().now, "Do now"),
-              testing::StartsWith("Run dig pi.hole @127.0.0.1 on that Pi-hole. If that times out too, kill"));
+              testing::HasSubstr("dig pi.hole @127.0.0.1 there. If that fails too, kill"));
 }
 
 // Thirty rows would push the advice off the screen.

@@ -10,7 +10,7 @@ from .request import Request
 
 REASONS = {200: "OK", 204: "No Content", 308: "Permanent Redirect", 400: "Bad Request",
            401: "Unauthorized", 404: "Not Found", 429: "Too Many Requests",
-           500: "Internal Server Error"}
+           500: "Internal Server Error", 502: "Bad Gateway"}
 HEADERS = """Cache-Control: no-cache, no-store, must-revalidate, private, max-age=0
 Expires: 0
 Pragma: no-cache

@@ -31,8 +31,9 @@ std::string NameOf(const std::string& series) { return series.substr(0, series.f
 
 // Of one whose API lets nobody in, or is none, everything is said that DNS tells.
 void ExpectDenied(const PiholeProgram& program, const std::string& api_state) {
+  const bool fails_for_all = api_state == "http_error" || api_state == "bad_response";
   Page page = program.Await(20 * kSlower, api_state, [&](const Page& p) {
-    return Is(p, "api_denied", api_state) && p.Has("pihole_dns_cache_hits_total");
+    return Is(p, fails_for_all ? "api_dead_dns_alive" : "api_denied", api_state) && p.Has("pihole_dns_cache_hits_total");
   });
   EXPECT_TRUE(page.Is("pihole_api_up", {}, 0)) << api_state;
   EXPECT_TRUE(page.Is("pihole_dns_up", {}, 1)) << api_state;
