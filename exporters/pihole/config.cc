@@ -19,6 +19,8 @@ namespace {
 
 constexpr std::string_view kAll = "all";
 constexpr std::size_t kMaxPiholes = 64, kMaxRoutes = 16;
+// Each query counts in the Pi-hole's statistics, and the exporter that a drop-in replaces sends none.
+constexpr Duration kDropInPollInterval = 30s, kDropInProbeInterval = 6min;
 
 // Four numbers that are no address are no name either.
 bool IsBadIpv4(const std::string& host) {
@@ -121,10 +123,10 @@ PiholeOptions LocalDefault() {
   return o;
 }
 
-PollIntervals ReadIntervals(Fields fields) {
+PollIntervals ReadIntervals(Fields fields, bool is_drop_in) {
   PollIntervals i;
-  i.dns = fields.Time("dns", 15s, 1s, 1h);
-  i.chaos = fields.Time("chaos", 60s, 0s, 1h);
+  i.dns = fields.Time("dns", is_drop_in ? kDropInPollInterval : 15s, 1s, 1h);
+  i.chaos = fields.Time("chaos", is_drop_in ? kDropInProbeInterval : 60s, 0s, 1h);
   i.fast = fields.Time("fast", 15s, 1s, 1h);
   i.slow = fields.Time("slow", 60s, 1s, 24h);
   i.rare = fields.Time("rare", 5min, 1s, 24h);
@@ -219,8 +221,11 @@ absl::StatusOr<PiholesOptions> ReadPiholes(Fields& fields) {
   all.routers = fields.Strings("routers");
   for (auto& router : all.routers)
     if (!ParseIpAddress(router)) fields.Error("routers", "not a numeric address: '" + router + "' (like 10.0.0.1)");
-  all.intervals = ReadIntervals(fields.Map("intervals"));
+  const bool is_drop_in = std::ranges::all_of(all.piholes, [](auto& pihole) { return pihole.api.drop_in; });
+  all.intervals = ReadIntervals(fields.Map("intervals"), is_drop_in);
   all.probes = ReadProbes(fields, all.intervals.dns);
+  for (ProbeOptions& probe : all.probes)
+    if (is_drop_in && &probe != ProbeOfSpotChecks(all.probes)) probe.interval = std::max(probe.interval, kDropInProbeInterval);
   ReadDrift(fields.Map("drift"), all);
   all.objectives = ReadObjectives(fields.Map("objectives"));
   auto read = fields.Finish();

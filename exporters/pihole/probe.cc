@@ -154,6 +154,16 @@ bool IsUncached(const ProbeOptions& probe) {
   return probe.query.find(kRandom) != std::string::npos;
 }
 
+const ProbeOptions* ProbeOfSpotChecks(const std::vector<ProbeOptions>& probes) {
+  const ProbeOptions* chosen = nullptr;
+  for (const ProbeOptions& probe : probes) {
+    const bool is_suitable =
+        probe.mandatory && probe.transport == DnsTransport::kUdp && probe.expect != ProbeExpectation::kBlocked;
+    if (is_suitable && (chosen == nullptr || IsUncached(probe))) chosen = &probe;
+  }
+  return chosen;
+}
+
 bool IsListed(const ProbeOptions& probe) {
   return probe.query.find(kListed) != std::string::npos;
 }

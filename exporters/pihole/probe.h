@@ -40,7 +40,7 @@ struct ProbeOptions {
   ProbeExpectation expect = ProbeExpectation::kAddress;
   std::string address;     // of kAddress: that one, "" = any; of kBlocked: blocks, beside zero
   bool mandatory = false;  // must pass for the Pi-hole to resolve at all (kBlocked: to filter)
-  Duration interval{};     // while it passes; of a mandatory one that of the looks
+  Duration interval{};     // while it passes; of a mandatory one that of the looks, except in a drop-in
   Duration timeout{};      // An answer that takes longer is late. See ReplyWait for how long a look waits.
   // Of kBlocked: kNxdomain, kNodata or kRefused is what blocks, too, for a server that blocks so and sends
   // no extended error. A name that nobody registered then looks blocked.
@@ -59,6 +59,10 @@ struct ProbeOptions {
 //                                       2 s: a resolver may have to open a connection upstream first
 //   tcp           A google.com          over TCP, every five minutes: the server forks for it
 std::vector<ProbeOptions> DefaultProbes(Duration interval);
+
+// The one probe that best shows whether names resolve.
+// The query for a new name is preferred, because it also fails with the upstream. Null if there is no suitable probe.
+const ProbeOptions* ProbeOfSpotChecks(const std::vector<ProbeOptions>& probes);
 
 // Whether each question is for a name that nobody asked for before, so that no cache has it.
 bool IsUncached(const ProbeOptions& probe);

@@ -1,6 +1,7 @@
 #include "exporters/pihole/eyes/dns_eye.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/net/distance.h"
 #include "common/system/network_fault.h"
@@ -32,17 +33,6 @@ bool UpstreamFails(const std::vector<const ProbeOptions*>& probes, const DnsLook
   });
 }
 
-// The query for a new name is preferred, because it also fails with the upstream. Null if there is no suitable probe.
-const ProbeOptions* ProbeOfSpotChecks(const std::vector<ProbeOptions>& probes) {
-  const ProbeOptions* chosen = nullptr;
-  for (const ProbeOptions& probe : probes) {
-    const bool is_suitable =
-        probe.mandatory && probe.transport == DnsTransport::kUdp && probe.expect != ProbeExpectation::kBlocked;
-    if (is_suitable && (chosen == nullptr || IsUncached(probe))) chosen = &probe;
-  }
-  return chosen;
-}
-
 }  // namespace
 
 DnsEye::DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServer server,
@@ -57,7 +47,15 @@ DnsEye::DnsEye(std::shared_ptr<PiholesBoard> board, std::string pihole, DnsServe
       eye_("dns " + pihole_),
       ask_(std::move(ask)),
       pace_(probes, interval, counters_interval),
-      times_(interval) {}
+      times_(interval) {
+  if (pace_.has_rare_probes()) names_.SkipFirstCount();
+}
+
+void DnsEye::Learn(std::shared_ptr<const ListedAnswer> found, Instant now, bool blocks_nothing) {
+  const bool doubts_blocking = blocks_nothing || (found && !found->readable);
+  api_has_changed_ = std::exchange(api_doubts_blocking_, doubts_blocking) != doubts_blocking;
+  names_.Learn(std::move(found), now);
+}
 
 std::vector<DnsOutcome> DnsEye::Send(const std::vector<DnsQuery>& queries,
                                      DnsTransport transport, const Deadline& deadline, Duration allowance) const {
@@ -131,12 +129,14 @@ ProbeSeen DnsEye::Judge(const ProbeOptions& probe, const DnsOutcome& outcome) co
 DnsEye::Probes DnsEye::AskDue(const Deadline& deadline, Instant now, bool& counters,
                               DnsLook& look) const {
   const Probes due = pace_.Due(now);
-  const ProbeOptions* knock = pace_.Knock(now);
+  const ProbeOptions* sufficient = api_has_changed_ ? nullptr : pace_.Sufficient(now);
+  const ProbeOptions* knock = sufficient != nullptr ? sufficient : pace_.Knock(now);
   if (knock != nullptr) {
-    look.status = AskAll({knock}, DnsTransport::kUdp, false, deadline, look, udp_wait_.sends_of_knock());
+    counters = sufficient != nullptr && pace_.CountersDue(now);
+    look.status = AskAll({knock}, DnsTransport::kUdp, counters, deadline, look, udp_wait_.sends_of_knock());
     ProbeSeen& seen = look.probes[0];
     seen.refuses_us = seen.refused && pace_.refused_us();
-    if (pace_.EndsAsBefore(seen)) return {knock};
+    if (sufficient != nullptr ? seen.outcome == ProbeOutcome::kPassed : pace_.EndsAsBefore(seen)) return {knock};
   }
   Probes udp, tcp;
   for (auto* probe : due)
@@ -171,7 +171,7 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   DnsLook look;
   listed_ = names_.At(now);
   udp_wait_.BeginLook(now);
-  if (PassesSpotCheck(deadline, now, look)) return look;
+  if (!api_has_changed_ && PassesSpotCheck(deadline, now, look)) return look;
   bool counters = false;
   all_counters_ = !api_tells_ || now - all_counted_ >= 10min;
   const Probes asked = AskDue(deadline, now, counters, look);
@@ -189,11 +189,13 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
   }
   if (const PiholeCause* cause = look.status.ok() ? CauseOf(probes_, look.probes) : nullptr)
     look.status = absl::FailedPreconditionError(std::string(cause->is));
-  if (as_before) look.status = status_;
+  const bool passed_alone = look.probes.size() == 1 && look.probes[0].outcome == ProbeOutcome::kPassed;
+  if (as_before || (passed_alone && pace_.Sufficient(now) != nullptr)) look.status = status_;
   else status_ = look.status;
   pace_.Looked(look, counters, now);
   const bool can_spot_check = ProbeOfSpotChecks(probes_) != nullptr && !pace_.refused_us();
-  times_.EndPoll(now, can_spot_check ? ProvenBy(probes_, look.probes).resolve : std::nullopt);
+  const auto resolve = passed_alone ? ProbeOutcome::kPassed : ProvenBy(probes_, look.probes).resolve;
+  times_.EndPoll(now, can_spot_check ? resolve : std::nullopt);
   udp_wait_.EndLook(look, now);
   return look;
 }
@@ -201,7 +203,7 @@ DnsLook DnsEye::Ask(const Deadline& deadline, Instant now) {
 Next DnsEye::Look(const Deadline& due) {
   const auto [begin, deadline] = BeginPoll(*board_, eye_, due);
   board_->With([&, now = begin](const Piholes& piholes) {
-    Learn(piholes.listed(pihole_, now), now);
+    Learn(piholes.listed(pihole_, now), now, piholes.blocks_nothing(pihole_, now));
     api_tells_ = piholes.tells_cache(pihole_, now);
   });
   DnsLook look = Ask(deadline, begin);

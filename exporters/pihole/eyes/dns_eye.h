@@ -69,8 +69,8 @@ class DnsEye : public Collector {
          AskFunction ask = AskDnsTogether);
   Next Look(const Deadline& due) override;
 
-  // Takes in what the API found on the lists.
-  void Learn(std::shared_ptr<const ListedAnswer> found, Instant now) { names_.Learn(std::move(found), now); }
+  // Takes in what the API found on the lists, and whether it reports that nothing is blocked.
+  void Learn(std::shared_ptr<const ListedAnswer> found, Instant now, bool blocks_nothing = false);
   // The inside of a look: asks what is due at `now`, as if it were that time.
   DnsLook Ask(const Deadline& deadline, Instant now);
   // From the begin of the last look to that of the next, as things stand at `now`.
@@ -155,6 +155,7 @@ class DnsEye : public Collector {
   std::map<DnsType, std::string> own_;  // the Pi-hole's addresses, where they were asked for
   std::map<std::string, std::string> instead_;  // what is asked for in place of a probe's own question
   std::size_t known_ = 0;                       // whose turn it is of the known names
+  bool api_doubts_blocking_ = false, api_has_changed_ = false;  // A change makes the next poll a whole one.
   bool api_tells_ = false;              // what some of the counters do
   bool all_counters_ = true;            // are asked for, if any
   Instant all_counted_ = Instant();     // when they were, last

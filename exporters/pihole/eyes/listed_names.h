@@ -50,6 +50,7 @@ class ListedNames {
   // More names to query when one is blocked, to count how many are. This happens once if the API reports nothing, and
   // whenever it was unknown that any should be blocked. Count() records a blocked one.
   std::vector<std::string> ToBeCounted(Instant now);
+  void SkipFirstCount() { counted_ = true; }  // The rotation then takes half an hour to show the same.
   void Count(const std::string& blocked, Instant now);
   // Whether it was unknown so far that any name should be blocked, because the lists have no ads or cannot be read.
   bool WasUnknown(Instant now) const { return failing_ && !ShouldBeBlocked(now); }

@@ -88,8 +88,13 @@ Result DnsFacts::Step(const DnsLook& look, Instant begin, Instant end, const Now
   sent_.blocked += look.blocked_beside;
   if (look.chaos) chaos_.See(*look.chaos, end, HoldsFor(chaos_interval_));
   const std::vector<ProbeOptions> probes = ProbeList();
+  // After a drop-in's poll of one query, the other probes count with their last result.
+  std::vector<ProbeSeen> results = look.probes;
+  if (alone && look.probes[0].outcome == ProbeOutcome::kPassed)
+    for (auto& probe : probes_)
+      if (const ProbeSeen* last = probe.seen.last.At(end)) results.push_back(*last);
   const Result proven =
-      Classify(OutcomeOfLook(probes, look.probes), {.reached = reached_, .called_healthy = called_healthy});
+      Classify(OutcomeOfLook(probes, results), {.reached = reached_, .called_healthy = called_healthy});
   unproven_ = proven == Result::kVoid;
   refuses_us_ = OutcomeOfLook(probes, look.probes) == PollOutcome::kRejectsExporter;
   return proven;

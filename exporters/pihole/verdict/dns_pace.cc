@@ -62,15 +62,32 @@ bool DnsPace::Failing() const {
   });
 }
 
+bool DnsPace::IsOver(const ProbeOptions& probe, Instant now) const {
+  const auto asked = asked_.find(probe.name);
+  return asked == asked_.end() || now - asked->second.at >= probe.interval - kEarly - PollScatter(interval_);
+}
+
+bool DnsPace::has_rare_probes() const {
+  return std::ranges::any_of(probes_, [&](auto& probe) { return probe.mandatory && probe.interval > interval_; });
+}
+
+const ProbeOptions* DnsPace::Sufficient(Instant now) const {
+  const ProbeOptions* frequent = ProbeOfSpotChecks(probes_);
+  const auto can_wait = [&](const ProbeOptions& probe) {
+    if (!probe.mandatory) return true;
+    if (!asked_.contains(probe.name) || (&probe != frequent && IsOver(probe, now))) return false;
+    const ProbeOutcome outcome = asked_.at(probe.name).outcome;
+    return outcome == ProbeOutcome::kPassed || outcome == ProbeOutcome::kUnlisted;
+  };
+  return has_rare_probes() && std::ranges::all_of(probes_, can_wait) ? frequent : nullptr;
+}
+
 std::vector<const ProbeOptions*> DnsPace::Due(Instant now) const {
   const bool failing = Failing();
   std::vector<const ProbeOptions*> due;
   for (auto& probe : probes_) {
-    auto asked = asked_.find(probe.name);
-    const bool over =
-        asked == asked_.end() || now - asked->second.at >= probe.interval - kEarly - PollScatter(interval_);
-    const bool along = failing && probe.transport == DnsTransport::kUdp;
-    if (probe.mandatory || over || along) due.push_back(&probe);
+    const bool along = (failing || has_rare_probes()) && probe.transport == DnsTransport::kUdp;
+    if (probe.mandatory || IsOver(probe, now) || along) due.push_back(&probe);
   }
   return due;
 }

@@ -47,6 +47,9 @@ class DnsPace {
   // What to ask first, and nothing else as long as it ends as it did: while that one fails, or nothing is
   // answered, or all is refused. Null if a whole poll is due, because one query does not show that the cause has changed.
   const ProbeOptions* Knock(Instant now) const;
+  // A drop-in sends most probes rarely. Returns the one that is enough for this poll if it passes, or null.
+  const ProbeOptions* Sufficient(Instant now) const;
+  bool has_rare_probes() const;
   bool EndsAsBefore(const ProbeSeen& seen) const;
   bool refused_us() const { return refused_us_; }  // in the last look
   bool was_silent() const { return looked_ && !answered_; }
@@ -64,6 +67,7 @@ class DnsPace {
     std::optional<Instant> failing_since;
   };
   bool Failing() const;
+  bool IsOver(const ProbeOptions& probe, Instant now) const;  // Its interval has passed.
   const ProbeOptions* Hurried(Instant now) const;  // the first one for whose sake looks hurry
 
   const std::vector<ProbeOptions> probes_;

@@ -367,6 +367,13 @@ bool Piholes::tells_cache(const std::string& pihole, Instant now) const {
   return replies != nullptr && replies->cache_inserted;
 }
 
+bool Piholes::blocks_nothing(const std::string& pihole, Instant now) const {
+  const auto route = routes_.find(pihole);
+  const auto watched = piholes_.find(route == routes_.end() ? pihole : route->second.service.last_holder());
+  return watched != piholes_.end() &&
+         (watched->second.api.BlocksNothing(now) || watched->second.api.blocking(now) == Blocking::kFailure);
+}
+
 std::shared_ptr<const ListedAnswer> Piholes::listed(const std::string& pihole, Instant now) const {
   const auto route = routes_.find(pihole);
   auto watched = piholes_.find(route == routes_.end() ? pihole : route->second.service.last_holder());

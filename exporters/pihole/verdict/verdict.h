@@ -54,6 +54,7 @@ class Piholes final : public ServiceVerdict {
   std::optional<PiholeState> state(const std::string& pihole, Instant now) const;
   // Whether the API tells how its cache is.
   bool tells_cache(const std::string& pihole, Instant now) const;
+  bool blocks_nothing(const std::string& pihole, Instant now) const;  // By its API, or that of a route's holder.
   // What the API found on the lists of the Pi-hole; null: not known now.
   std::shared_ptr<const ListedAnswer> listed(const std::string& pihole, Instant now) const;
   // The same as long as the state directory is; without one, as the machine and the address that it listens on.

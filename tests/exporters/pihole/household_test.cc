@@ -31,11 +31,14 @@ struct Household {
   // Returns the state after that time.
   std::string After(Duration time) {
     for (now += time; next <= now; next = eye.NextLook(next, next)) {
+      eye.Learn(nullptr, next, piholes.blocks_nothing("pi", next));
       Feed(piholes, {{"dns pi", next, next}, "pi", eye.Ask(Deadline::In(30s), next)});
     }
     const auto state = piholes.state("pi", now);
     return state ? std::string(PiholeStateName(*state)) : "unknown";
   }
+
+  std::string Value(const std::string& series) const { return ValueOf(piholes, Seconds(now - At(0)), series); }
 
   FakePihole fake;
   PiholesOptions options;
@@ -59,6 +62,50 @@ TEST(PiholeHousehold, AfterARestartWithoutUpstreamTheUpstreamIsBlamed) {
       EXPECT_EQ(home.After(20s), "ok") << fault;
     }
   }
+}
+
+constexpr char kDropIn[] = ", api: {url: 'http://127.0.0.1', drop_in: true}";
+constexpr char kUp[] = R"(ha_service_up{service="dns",scope="all"})";
+
+TEST(PiholeHousehold, ADropInAddsFewQueriesInAnyTenMinutes) {
+  Household home(kDropIn);
+  std::vector<double> counted(10), blocked(10);
+  for (std::size_t minute = 0; minute < 60; ++minute) {
+    ASSERT_EQ(home.After(1min), "ok");
+    ASSERT_EQ(home.Value(kUp), "1");
+    counted.push_back(std::stod(home.Value(R"(pihole_probes_counted_total{pihole="pi"})")));
+    blocked.push_back(std::stod(home.Value(R"(pihole_probes_blocked_total{pihole="pi"})")));
+    EXPECT_LE(counted.back() - counted.at(minute), 50) << minute;
+    EXPECT_LE(blocked.back() - blocked.at(minute), 5) << minute;
+  }
+}
+
+TEST(PiholeHousehold, ADropInNoticesAnOutageAndItsEndAtTheNextPoll) {
+  Household home(kDropIn);
+  for (const auto& [fault, state] : {std::pair(R"({"dns": "closed"})", "stopped"),
+                                     {R"({"dns": "servfail"})", "dns_dead"},
+                                     {R"({"upstream": "servfail"})", "upstream_dead"},
+                                     {R"({"dns": "limited"})", "unknown"}}) {
+    ASSERT_EQ(home.After(13min), "ok");
+    home.fake.Tell(fault);
+    EXPECT_EQ(home.After(35s), state);
+    EXPECT_EQ(home.Value(kUp) == "0", std::string(state) != "unknown") << fault;
+    home.fake.Become("normal");
+    EXPECT_EQ(home.After(35s), "ok") << fault;
+  }
+}
+
+TEST(PiholeHousehold, ADropInTestsBlockingRarelyUnlessTheApiReportsAChange) {
+  Household home(kDropIn);
+  home.fake.Tell(JsonValue(JsonObject{{"ads", JsonArray(kWellKnownAds.begin(), kWellKnownAds.end())}}).text());
+  ASSERT_EQ(home.After(40min), "ok");
+  home.fake.Become("stale-gravity");
+  EXPECT_EQ(home.After(7min), "filtering_broken");
+  home.fake.Become("normal");
+  EXPECT_EQ(home.After(1min), "ok");
+  home.fake.Become("blocking-off");
+  Feed(home.piholes, Api(Seconds(home.now - At(0)), "pi", ApiState::kOk, Blocking::kDisabled));
+  EXPECT_EQ(home.After(35s), "blocking_off");
 }
 
 }  // namespace household_test

@@ -131,8 +131,9 @@ probes:
 }
 
 TEST(PiholeDropIn, AVariableOfOneProbeKeepsTheOtherDefaults) {
+  const auto defaults = PiholesFrom(EkoExporter().configuration().value().yaml).value().probes;
   const ScopedVariables variables(Values{{"SENTINEL_PROBES_RESOLVE_QUERY", "google.com"}});
-  EXPECT_EQ(PiholesFrom(EkoExporter().configuration().value().yaml).value().probes, DefaultProbes(15s));
+  EXPECT_EQ(PiholesFrom(EkoExporter().configuration().value().yaml).value().probes, defaults);
 }
 
 class PiholeDropInSeries : public testing::TestWithParam<Values> {};
