@@ -42,6 +42,7 @@ enum Row {
   kApiBusy,
   kApiDenied,
   kLowSpace,
+  kRestarting,
   kProbeFails,
   kListsNotLoaded,
   kNetworkIgnored,
@@ -156,6 +157,10 @@ const PiholeCause kCauses[] = {
     {{"low_space", "it warns that its disk or its shared memory is nearly full",
       "Free some space, then dismiss the message on its diagnosis page.", "PiholeDegraded", FaultLevel::kDefect},
      kUnaffectedYet},
+    {{"restarting", "it keeps restarting",
+      "Read in FTL.log why it stops. Look for a crash, a lack of memory, a failing health check or a frequent sync.",
+      "PiholeNeedsAttention", FaultLevel::kDefect},
+     "get no response from it during each restart."},
     {{"probe_fails", "an optional probe keeps failing",
       "Check whether that name still exists and whether the probe expects the right response.", "PiholeDegraded",
       FaultLevel::kDefect},
@@ -412,6 +417,7 @@ std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts) {
   std::vector<Diagnosis> all;
   const Row of_state = RowOf(facts);
   if (of_state != kRows) all.push_back(OfState(of_state, facts));
+  if (facts.keeps_restarting) all.push_back({&kCauses[kRestarting]});
   if (facts.resolves.IsNo() || facts.state == PiholeState::kUpstreamDead) return all;
 
   const auto add_if = [&](bool applies, Row row) {

@@ -58,6 +58,7 @@ struct CauseFacts {
   bool lists_empty = false, lists_unreadable = false;
   bool default_group_off = false;
   bool is_paused = false;  // Blocking is disabled, but not yet for longer than the objective.
+  bool keeps_restarting = false;
   bool blocks_everything = false;
   Degradation degradation;
   Upkeep upkeep;
@@ -80,7 +81,7 @@ struct Diagnosis {
 };
 
 // Returns all that is wrong with a Pi-hole, so that no fault hides another. The first one explains its state. Of one
-// that does not resolve names, only the reason for that is returned.
+// that does not resolve names, only the reason for that and its restarts are returned.
 std::vector<Diagnosis> DiagnosesOf(const CauseFacts& facts);
 
 // Outages that keep recurring: of one Pi-hole or route, and of the DNS that clients get. See downtime.h.

@@ -53,6 +53,7 @@ void ApiFacts::TakeTraffic(const ApiTraffic& traffic) {
 // From an uptime and the time of its answer: it wavers by what that took.
 void ApiFacts::TakeStart(const ApiSnapshot& snapshot, const Now& now) {
   if (!snapshot.ftl.value || !snapshot.ftl.value->uptime_seconds) return;
+  restarts_.Observe(Seconds(snapshot.ftl.at - Instant()) - *snapshot.ftl.value->uptime_seconds, now.at);
   double start = now.Unix(snapshot.ftl.at) - *snapshot.ftl.value->uptime_seconds;
   if (!start_unix_seconds_ || std::abs(start - *start_unix_seconds_) > kStartJitterSeconds)
     start_unix_seconds_ = start;

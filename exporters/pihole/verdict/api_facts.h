@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/verdict/restarts.h"
 #include "common/verdict/seen.h"
 #include "exporters/pihole/evidence.h"
 #include "exporters/pihole/verdict/query_counters.h"
@@ -48,6 +49,7 @@ class ApiFacts {
   // Whether the last look ended after `at`; one without an API need not look.
   bool LookedSince(Instant at) const { return !enabled_ || state_.end() >= at; }
   const ApiSnapshot& snapshot() const { return *snapshot_; }  // empty before the first look
+  const Restarts& restarts() const { return restarts_; }
   const ApiTotals& totals() const { return totals_; }
   std::optional<double> start_unix_seconds() const { return start_unix_seconds_; }  // Of FTL.
   const std::optional<ObservedQueries>& observed_queries() const { return queries_.counted(); }
@@ -62,6 +64,7 @@ class ApiFacts {
   Seen<ApiState> state_;
   std::string error_;
   std::optional<double> start_unix_seconds_;
+  Restarts restarts_{std::chrono::minutes(12)};  // Each sync restarts FTL, and one every 15 minutes is usual.
   QueryCounters queries_;
   Instant history_at_ = Instant();  // of the history that was counted last
   ApiTotals totals_;

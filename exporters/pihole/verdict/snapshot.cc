@@ -67,6 +67,8 @@ CauseFacts Piholes::CauseFactsOf(const Watched& watched, const Now& now) const {
   facts.is_paused = now.unix_seconds - watched.blocking_off_unix_seconds.value_or(now.unix_seconds) <=
                     options_.objectives.blocking_off_seconds;
   facts.degradation = DegradationOf(watched, at);
+  // Restarts that cost much time have an alert of their own.
+  facts.keeps_restarting = watched.api.restarts().KeepHappening(at) && !watched.service.RepeatedOutages(now);
   facts.blocks_everything = watched.blocks_everything;
   return facts;
 }

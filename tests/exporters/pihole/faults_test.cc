@@ -60,6 +60,7 @@ objectives: {drift: 1m}
     std::vector<ListAnswer> lists = {};
     std::string dnssec = "false", group = "Default";
     bool config_is_served = true, gravity_failed = false;
+    double started_at = -1000;
   };
   ApiSnapshot Responses(const Contents& contents) const {
     QuerySummary summary;
@@ -67,11 +68,19 @@ objectives: {drift: 1m}
     ApiSnapshot api;
     api.summary = PartAt(at_, summary, 15s);
     api.blocking = PartAt(at_, BlockingAnswer{contents.blocking, {}}, 15s);
+    FtlAnswer ftl;
+    ftl.uptime_seconds = at_ - contents.started_at;
+    api.ftl = PartAt(at_, ftl, 1min);
     api.lists = PartAt(at_, contents.lists, 1min);
     api.settings = PartAt(at_, PiholeSettings{{"dns.dnssec", contents.dnssec}}, 5min);
     api.config = PartAt(at_, FingerprintsOf({{"groups", {contents.group}}}), 5min);
     api.paths["/api/config"] = PartAt(at_, contents.config_is_served, 5min);
     return api;
+  }
+
+  void RestartAndRun(double seconds) {
+    b_.started_at = at_;
+    Run(seconds);
   }
 
   void DisableBlocking() {
@@ -233,6 +242,24 @@ TEST_F(PiholeFaults, APiholeThatKeepsFailingIsNoSafeSuccessor) {
   }
   EXPECT_THAT(Causes(), ElementsAre("b fails_often ServiceFailsOften"));
   EXPECT_EQ(OutcomeWithout(piholes_->Snapshot(NowAt(at_)), "a"), "unknown pihole_remains");
+}
+
+TEST_F(PiholeFaults, RestartsThatNoPollNoticesAreReportedUntilTheyEnd) {
+  for (int i = 0; i < 3; ++i) RestartAndRun(60);
+  EXPECT_THAT(Causes(), IsEmpty());
+  RestartAndRun(60);
+  EXPECT_THAT(Causes(), ElementsAre("b restarting PiholeNeedsAttention"));
+  Run(300);
+  EXPECT_THAT(Causes(), IsEmpty());
+}
+
+TEST_F(PiholeFaults, ASyncEveryQuarterOfAnHourMayRestartItTwice) {
+  for (int i = 0; i < 4; ++i) {
+    RestartAndRun(15);
+    RestartAndRun(15);
+    EXPECT_THAT(Causes(), IsEmpty());
+    Run(870);
+  }
 }
 
 }  // namespace faults_test
