@@ -735,10 +735,8 @@ groups:
             sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
             end }}
           description: >-
-            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. stopped: start pihole-FTL.
-            hung: it accepts connections and does not respond. host_down: the machine or its network is down.
-            dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53, or it rejects the
-            exporter.
+            The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout. The status page says what to
+            do.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeDown.md{{ end }}
           dashboard_url: >-
@@ -998,17 +996,16 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
-            down{{ end }}{{ with printf "group by (cause, who, is)
+            {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}{{ with printf
+            "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeApiDead',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
             sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
             end }}
           description: >-
-            DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections and
-            does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous requests to
-            two of its ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this Pi-hole are not
-            monitored.
+            DNS resolves and blocks. The status page quotes any error of the API. If it accepts connections and does not
+            respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous requests to two of its
+            ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this Pi-hole are not monitored.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeApiDead.md{{ end }}
           dashboard_url: >-
@@ -1031,13 +1028,13 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.pihole }}: its API refuses the exporter{{ range printf "max by (state)
+            {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
             (pihole_api_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1" $labels.pihole $labels.namespace
             $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}
           description: >-
             DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a second
-            factor is required, or a certificate, a redirect or another web server prevents the login. Details and drift of
-            this Pi-hole are not monitored.
+            factor is required, or a certificate or a redirect prevents the login. Details and drift of this Pi-hole are not
+            monitored.
           runbook_url: >-
             {{ with query "sentinel:links{runbooks!=''}" }}{{ first . | label "runbooks" }}runbooks/PiholeApiDenied.md{{ end }}
           dashboard_url: >-

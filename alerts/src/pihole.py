@@ -81,9 +81,7 @@ RULES: list[Rule] = [
             $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeDown"),
         description="""
             The mandatory DNS probes fail. Clients that query this Pi-hole wait for a timeout.
-            stopped: start pihole-FTL. hung: it accepts connections and does not respond. host_down: the machine or its
-            network is down. dns_dead_api_alive: its DNS engine has failed, often because another process holds port 53,
-            or it rejects the exporter.""",
+            The status page says what to do.""",
         dashboard=HEALTH),
 
     *failing_again(FILE),
@@ -163,10 +161,9 @@ RULES: list[Rule] = [
             or max by (pihole, path) (max_over_time(pihole_api_endpoint_up{path=~"/api/(info/messages|config)"}[15m])) == 0
               and on (pihole) pihole:state:fresh{state="ok"} == 1""",
         summary="""
-            {{ $labels.pihole }}: DNS is up, but {{ with $labels.path }}its API fails for {{ . }}{{ else }}its web server is
-            down{{ end }}""" + cause("PiholeApiDead"),
+            {{ $labels.pihole }}: DNS is up, but its API fails{{ with $labels.path }} for {{ . }}{{ end }}""" + cause("PiholeApiDead"),
         description="""
-            DNS resolves and blocks. If the API was never reached, check the port in its URL. If it accepts connections
+            DNS resolves and blocks. The status page quotes any error of the API. If it accepts connections
             and does not respond, it is overloaded or has hit a known fault of FTL's web server after simultaneous
             requests to two of its ports. Only a restart of pihole-FTL fixes that fault. Details and drift of this
             Pi-hole are not monitored.""",
@@ -176,11 +173,11 @@ RULES: list[Rule] = [
         "PiholeApiDenied", P2, for_="15m",
         expr='pihole:state:fresh{state="api_denied"} == 1',
         summary="""
-            {{ $labels.pihole }}: its API refuses the exporter{{ range printf "max by (state)
+            {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
             (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""",
         description="""
             DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a
-            second factor is required, or a certificate, a redirect or another web server prevents the login. Details and drift of this
+            second factor is required, or a certificate or a redirect prevents the login. Details and drift of this
             Pi-hole are not monitored.""",
         dashboard=HEALTH),
 

@@ -26,7 +26,7 @@ tests:
           - exp_labels: {pihole: a, state: api_dead_dns_alive, severity: warning, priority: P2,
                          component: dns, site: all}
             exp_annotations:
-              summary: "a: DNS is up, but its web server is down"
+              summary: "a: DNS is up, but its API fails"
       - {eval_time: 11m, alertname: PiholeApiDead}
     promql_expr_test:
       - eval_time: 330s
@@ -54,7 +54,7 @@ tests:
           - exp_labels: {pihole: a, state: api_denied, severity: warning, priority: P2, component:
                          dns, site: all}
             exp_annotations:
-              summary: "a: its API refuses the exporter, auth_failed"
+              summary: "a: its API refuses the login, auth_failed"
       - {eval_time: 21m, alertname: PiholeApiDenied}
     promql_expr_test:
       - eval_time: 960s
