@@ -509,11 +509,12 @@ groups:
             {{ range printf "group by (who, is)
             (ha_cause_info{service='redis',scope=%q,who!='',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" }}{{
-            .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
+            .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (cause, is)
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
-            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}No failover: {{ .Labels.is
-            }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or from a
-            client's host, because only the link to it may have failed. Read the runbook before you start or promote a
+            $labels.scope $labels.namespace $labels.env $labels.environment $labels.team | query }}{{ if eq .Labels.cause
+            "unsynced_replica" }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{
+            .Labels.is }}. {{ end }}This has lasted longer than the objective allows. Check the master from its console or
+            from a client's host, because only the link to it may have failed. Read the runbook before you start or promote a
             server: replicas copy whatever their master loads.{{ with query "sentinel:links{runbooks!=''}" }} {{ first . |
             label "runbooks" }}runbooks/RedisNoMaster.md{{ end }}
           runbook_url: >-
@@ -909,7 +910,7 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
+            {{ $labels.master_name }}: the Sentinels cannot fail over safely:{{ with printf "group by (is)
             (ha_cause_info{service='redis',scope=%q,who='',cause!~'often_down|fails_often|unconfirmed',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }} {{ sortByLabel "is"
             . | first | label "is" }}{{ else }}{{ range printf "topk(1,
@@ -920,8 +921,9 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports{{ range printf "group
-            by (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaMissing',who!~'|site
+            If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports{{ range
+            printf "group by (cause, who, is)
+            (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaMissing',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
             ha_cause_info{service='redis',scope=%q,cause=~'no_room|certificate_expired',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name

@@ -189,8 +189,9 @@ RULES: list[Rule] = [
                 "ha_cause_level_info{scope=%q,cause_alert='RedisNoMaster'}", arguments="$labels.scope")),
         description="""
             {{ range printf "group by (who, is) (ha_cause_info{service='redis',scope=%q,who!=''})" $labels.scope | query |
-            sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (is)
-            (""" + OBSTACLE + """)" $labels.scope | query }}No failover: {{ .Labels.is }}. {{
+            sortByLabel "who" }}{{ .Labels.who }}: {{ .Labels.is }}. {{ end }}{{ range printf "group by (cause, is)
+            (""" + OBSTACLE + """)" $labels.scope | query }}{{ if eq .Labels.cause "unsynced_replica"
+            }}Set replica-priority 0 on a replica that lacks the data{{ else }}No failover{{ end }}: {{ .Labels.is }}. {{
             end }}This has lasted longer than the objective allows. Check the master from its console or from a client's host,
             because only the link to it may have failed. Read the runbook before you start or promote a server: replicas copy
             whatever their master loads.""",
@@ -296,12 +297,12 @@ RULES: list[Rule] = [
             redis:failover_possible:fresh == 0 unless on (master_name) redis:alone
             unless on (master_name) redis:failover_blocked:fresh{reason="pause"}""",
         summary="""
-            {{ $labels.master_name }}: the Sentinels cannot fail over now:{{ with printf "group by (is)
+            {{ $labels.master_name }}: the Sentinels cannot fail over safely:{{ with printf "group by (is)
             (""" + OBSTACLE + """)" $labels.master_name | query }} {{ sortByLabel "is" . | first | label "is"
             }}{{ else }}{{ range printf "topk(1, redis:failover_blocked:fresh{master_name='%s'})"
             $labels.master_name | query }} {{ .Labels.reason }}{{ end }}{{ end }}""",
         description="""
-            If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports"""
+            If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports"""
         + _causes_of("RedisReplicaMissing", "no_room|certificate_expired") + ". Fix that before any work on the master.",
         dashboard=FAILOVER, of="master_name",
         covered_by={"RedisNoMaster|RedisBehindLink|SiteLost": "master_name"}),

@@ -33,7 +33,7 @@ RedisClientsRefused: >-
 RedisFailover: >-
   A replica was promoted. Check that the former master follows the new one.
 RedisFailoverNotPossible: >-
-  If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports. Fix that before any work
+  If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports. Fix that before any work
   on the master.
 RedisMemoryNearLimit: >-
   At the limit, maxmemory-policy decides: keys are evicted, or writes are refused (noeviction, OOM). Find out what has

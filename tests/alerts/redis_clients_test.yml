@@ -69,9 +69,9 @@ tests:
         exp_alerts:
           - exp_labels: {master_name: a, severity: critical, priority: P1, component: redis, site: all}
             exp_annotations:
-              summary: "a: the Sentinels cannot fail over now: no_eligible_replica"
+              summary: "a: the Sentinels cannot fail over safely: no_eligible_replica"
               description: >-
-                If the master failed now, no replica would be promoted, whatever SENTINEL CKQUORUM reports; n2: it is locked.
+                If the master failed now, no replica with the data would be promoted, whatever SENTINEL CKQUORUM reports; n2: it is locked.
                 Fix that before any work on the master.
 
   - name: "RedisNoMaster: a master that the Sentinels have forgotten fails new clients"

@@ -74,6 +74,26 @@ tests:
                 Check the master from its console or from a client's host, because only the link to it may have failed.
                 Read the runbook before you start or promote a server: replicas copy whatever their master loads.
 
+  - name: "RedisNoMaster: an empty replica stops no failover"
+    interval: 15s
+    input_series:
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="a"}', values: 10x40}
+      - {series: 'ha_service_up{service="redis",scope="a"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="a"}', values: 0+15x40}
+      - {series: 'ha_cause_info{service="redis",scope="a",who="",cause="unsynced_replica",is="it is empty"}', values: 1x40}
+    alert_rule_test:
+      - eval_time: 60s
+        alertname: RedisNoMaster
+        exp_alerts:
+          - exp_labels: {service: redis, scope: a, severity: critical, priority: P0,
+                         component: redis, site: all, master_name: a}
+            exp_annotations:
+              summary: "a: no writable master for 1m 0s"
+              description: >-
+                Set replica-priority 0 on a replica that lacks the data: it is empty. This has lasted longer than the objective allows.
+                Check the master from its console or from a client's host, because only the link to it may have failed.
+                Read the runbook before you start or promote a server: replicas copy whatever their master loads.
+
   - name: "RedisNoMaster: the boundary itself is quiet; a failed scrape changes nothing (b), nor does
       what an observer said before it died (c)"
     interval: 15s
@@ -216,7 +236,7 @@ tests:
           - exp_labels: {master_name: a, severity: critical, priority: P1, component: redis,
                          site: all}
             exp_annotations:
-              summary: "a: the Sentinels cannot fail over now: they are in TILT"
+              summary: "a: the Sentinels cannot fail over safely: they are in TILT"
       - {eval_time: 5m, alertname: RedisFailoverNotPossible}
     promql_expr_test:
       - eval_time: 105s
@@ -243,18 +263,18 @@ tests:
           - exp_labels: {master_name: a, severity: critical, priority: P1, component: redis,
                          site: all}
             exp_annotations:
-              summary: "a: the Sentinels cannot fail over now: no_majority"
+              summary: "a: the Sentinels cannot fail over safely: no_majority"
       - eval_time: 150s
         alertname: RedisFailoverNotPossible
         exp_alerts:
           - exp_labels: {master_name: a, severity: critical, priority: P1, component: redis,
                          site: all}
             exp_annotations:
-              summary: "a: the Sentinels cannot fail over now: no_majority"
+              summary: "a: the Sentinels cannot fail over safely: no_majority"
           - exp_labels: {master_name: b, severity: critical, priority: P1, component: redis,
                          site: all}
             exp_annotations:
-              summary: "b: the Sentinels cannot fail over now:"
+              summary: "b: the Sentinels cannot fail over safely:"
 
   - name: "RedisFailoverNotPossible: a never had a replica; b should have some; c had one until it was reset; d
       is in the pause after a failed attempt, of which RedisFailoverAborted tells"
