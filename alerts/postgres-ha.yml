@@ -1048,9 +1048,10 @@ groups:
             increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0
           )
 
-      # A replay that was paused is a ticket, while WAL arrives and no read route depends on it. A standby that has neither
-      # streamed nor led for a day is fed from the archive (restore_command). It is always some files behind, and only
-      # PostgresRpoAtRisk applies to it. The exporter knows if it should stream.
+      # A replay that was paused is a ticket, while WAL arrives and no read route depends on it. Lag that a standby inherits
+      # from the archive is a note. A standby that has neither streamed nor led for a day is fed from the archive
+      # (restore_command). It is always some files behind, and only PostgresRpoAtRisk applies to it. The exporter knows if it
+      # should stream.
       - record: postgres:lagging_on_purpose
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, member) (
@@ -1074,6 +1075,13 @@ groups:
             or label_replace(
               label_replace(
                 ha_cause_level_info{service="postgres",cause="replay_paused",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
+            or label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="data_old",cause_level="note",exported_service=""},
                 "pg_cluster", "$1", "scope", "(.+)"
               ),
               "member", "$1", "who", "(.+)"

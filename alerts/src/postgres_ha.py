@@ -463,8 +463,12 @@ RULES: list[Rule] = [
             unless on (pg_cluster, member) increase(postgres_ha_route_sessions_total{route="ro"}[10m]) > 0"""),
     record(
         "postgres:lagging_on_purpose",
-        why="A replay that was paused is a ticket, while WAL arrives and no read route depends on it.",
-        expr=f"""group by (pg_cluster, member) (postgres:archive_fed or {members_with('cause="replay_paused"')})"""),
+        why="""
+            A replay that was paused is a ticket, while WAL arrives and no read route depends on it. Lag that a standby
+            inherits from the archive is a note.""",
+        expr=f"""group by (pg_cluster, member) (
+            postgres:archive_fed or {members_with('cause="replay_paused"')}
+            or {members_with('cause="data_old",cause_level="note"')})"""),
     record(
         "postgres:leader_out_of_reach",
         why="No exporter sees the leader or anything else on its site, so it is unknown how far a standby is behind.",

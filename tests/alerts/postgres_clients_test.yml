@@ -252,9 +252,13 @@ tests:
         expr: 'count by (pg_cluster) (ALERTS{alertname="PostgresHungPostmaster",alertstate="firing"})'
         exp_samples: [{labels: '{pg_cluster="b"}', value: 1}]
 
-  - name: "PostgresReplicationLag: a is paused without harm; b has never streamed, although it should"
+  - name: "PostgresReplicationLag: a is paused without harm; b has never streamed, although it should; c inherits its lag"
     interval: 15s
     input_series:
+      - {series: 'ha_cause_level_info{service="postgres",scope="c",who="m",cause="data_old",cause_level="note"}', values: 1x40}
+      - {series: 'postgres_ha_replication_lag_seconds{pg_cluster="c",target_site="s",member="m"}', values: 99x40}
+      - {series: 'postgres_ha_member_up{pg_cluster="c",target_site="s",member="m"}', values: 1x40}
+      - {series: 'postgres_ha_replication_lag_objective_seconds{pg_cluster="c"}', values: 10x40}
       - series: 'ha_cause_level_info{service="postgres",scope="a",who="m",cause="replay_paused",cause_level="defect",cause_alert="PostgresNeedsAttention"}'
         values: 1x40
       - series: 'ha_cause_level_info{service="postgres",scope="b",who="m",cause="data_old",cause_level="danger",cause_alert="PostgresReplicationLag"}'
