@@ -773,7 +773,22 @@ groups:
             )
           )
           or (
-            group by (namespace, env, environment, team, target_site) (site_info)
+            min by (namespace, env, environment, team, target_site) (
+              label_replace(
+                (
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
+                or (
+                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                  - (
+                    ha_open_outage_start_timestamp_seconds{exported_service=""}
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                  )
+                ),
+                "target_site", "$1", "scope", "(.+)"
+              )
+            )
             and on (namespace, env, environment, team)
               ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
           )
@@ -1900,6 +1915,10 @@ groups:
             unless on (namespace, env, environment, team, target_site)
               ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
           )
+          unless on (namespace, env, environment, team) (
+            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            unless on (namespace, env, environment, team) ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+          )
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -2552,6 +2571,11 @@ groups:
                     ha_cause_level_info{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail",exported_service=""}
                     and on (namespace, env, environment, team)
                       ALERTS{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}
+                  )
+                  or (
+                    ha_cause_level_info{service=~"site.*",exported_service=""}
+                    and on (namespace, env, environment, team)
+                      ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown",alertstate="firing"}
                   )
                   or (
                     ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}

@@ -75,7 +75,7 @@ INHIBITIONS = [
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"SiteDown|SitesDown", answers="yes"', (),
                "A site that responds with errors lacks its database or Redis."),
     Inhibition(f'alertname=~"{SERVICE_DOWN}"', 'alertname=~"(Site|MonthBudget).+", priority=~"P1|P2", ' + OURS),
-    Inhibition(f'alertname=~"{DATABASE_FAILS}"', 'alertname=~"SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"', (),
+    Inhibition(f'alertname=~"{DATABASE_FAILS}"', 'alertname=~"SiteOftenDown|SiteRequestsFail"', (),
                "A site fails whenever its database or Redis does."),
     Inhibition('alertname="PiholesOftenDown"', 'alertname=~"PiholeNeedsAttention|PiholeDegraded"'),
     Inhibition('alertname="SiteOftenDown"', 'alertname="SiteRequestsFail"'),

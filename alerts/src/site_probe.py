@@ -101,6 +101,7 @@ INSIDE = site_scopes("site_observer_info") + """
 EXCUSED_CAUSES = f"""
     ha_cause_level_info{{service=~"site.*",cause_alert=~"ServiceFailsOften|SiteCheckFailsOften|SiteRequestsFail"}}
       and on () ALERTS{{alertname=~"SiteRequestsFail|SiteAddressDown",alertstate="firing"}}
+    or ha_cause_level_info{{service=~"site.*"}} and on () ALERTS{{alertname=~"{DATABASE_FAILS}",alertstate="firing"}}
     or ha_cause_level_info{{cause_alert="SiteVpnDown"}} and on () {SILENT_SITES}
     or ha_cause_level_info{{service="site_check"}}
       and on (scope) {check_scope('ALERTS{component="site",check!=""}')}
@@ -313,7 +314,7 @@ RULES: list[Rule] = [
               < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                 + scalar(site:database_margin_seconds)
             )
-            or group by (target_site) (site_info) and on () ALERTS{{alertname=~"{SERVICE_DOWN}",alertstate="firing"}}"""),
+            or site:outage_seconds and on () ALERTS{{alertname=~"{SERVICE_DOWN}",alertstate="firing"}}"""),
     record(
         "site:all_down_patience_seconds",
         why="How long all sites may be down. They get more time if one still responds, because the database may be failing over.",
@@ -667,7 +668,7 @@ RULES: list[Rule] = [
         summary=AT_SITE + "{{ $labels.check }} fails" + SHARE + """{{ if $labels.dependency }}, {{ $labels.dependency }} is down{{ else
             }}""" + CHECK_CAUSE + "{{ end }}",
         description="A check, or a dependency that it reports, fails. site_check_failure_info shows the reason.",
-        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site"}),
+        dashboard=HEALTH, covered_by={"SiteLinkDown": "target_site", SERVICE_DOWN: ""}),
 
     alert(
         "SiteCheckFailsOften", P2, for_="2m", site=TARGET_SITE,

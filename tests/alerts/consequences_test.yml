@@ -127,3 +127,16 @@ tests:
       - eval_time: 16m
         expr: 'count by (env) (ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "SiteNeedsAttention and SiteDependencyDown: quiet in a, whose database pages"
+    interval: 1m
+    input_series:
+      - {series: 'ha_cause_level_info{service="site",scope="s",cause_level="outage",cause_alert="SiteDown",env="a"}', values: 1x15}
+      - {series: 'ha_cause_level_info{service="site",scope="s",cause_level="outage",cause_alert="SiteDown",env="b"}', values: 1x15}
+      - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="a"}', values: 0x15}
+      - {series: 'site_dependency_up{target_site="t",check="backend",dependency="database",env="c"}', values: 0x15}
+      - {series: 'ALERTS{alertname="PostgresNoLeader",alertstate="firing",env="a"}', values: 1x15}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: 'count by (env) (ALERTS{alertname=~"SiteNeedsAttention|SiteDependencyDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]

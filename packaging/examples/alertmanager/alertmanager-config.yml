@@ -129,7 +129,7 @@ spec:
     - sourceMatch:
         - {name: alertname, matchType: "=~", value: "PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"}
       targetMatch:
-        - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"}
+        - {name: alertname, matchType: "=~", value: "SiteOftenDown|SiteRequestsFail"}
       equal: ["namespace", "env", "environment", "team"]
     - sourceMatch:
         - {name: alertname, matchType: "=", value: "PiholesOftenDown"}

@@ -66,7 +66,7 @@ inhibit_rules:
     equal: ["namespace", "env", "environment", "team"]
   # A site fails whenever its database or Redis does.
   - source_matchers: ['alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown|PostgresOftenDown|RedisOftenDown"']
-    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail|SiteNeedsAttention"']
+    target_matchers: ['alertname=~"SiteOftenDown|SiteRequestsFail"']
     equal: ["namespace", "env", "environment", "team"]
   - source_matchers: ['alertname="PiholesOftenDown"']
     target_matchers: ['alertname=~"PiholeNeedsAttention|PiholeDegraded"']
