@@ -66,6 +66,24 @@ bool IsOwnVariable(const Exporter& exporter, const std::string& name) {
   return std::ranges::any_of(exporter.variables, [&](const auto& variable) { return variable.first == name; });
 }
 
+// Whether the variables are those of a usual exporter that relies on its default address.
+bool UsesDefaultServer(const Exporter& exporter) {
+  const UsualExporter& usual = *exporter.replaces;
+  // An address that is set but empty was meant to name another server.
+  const auto is_address = [&](const std::string& name) {
+    return name == ServerVariable(usual) || name == exporter.variables.at(0).first ||
+           (exporter.second_variable_suffices && name == exporter.variables.at(1).first);
+  };
+  const auto is_usual = [&](const std::string& name) {
+    // Kubernetes sets NAME_PORT and NAME_SERVICE_HOST in every container, for each Service of its namespace.
+    const bool is_injected = name.find("_PORT") != name.npos || name.ends_with("_SERVICE_HOST");
+    return !is_injected && IsSet(name) &&
+           FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
+  };
+  const std::vector<std::string> names = SetVariables();
+  return usual.has_default_server && std::ranges::none_of(names, is_address) && std::ranges::any_of(names, is_usual);
+}
+
 // Returns why a variable of the usual exporter has no effect in a program that is not a drop-in, or "".
 std::string WhyNotADropIn(const Exporter& exporter, const std::string& name, const UsualSetting& setting,
                           const std::string& config_file) {
@@ -95,7 +113,9 @@ std::vector<HostPort> ValidAddresses(const std::string& list) {
 std::string WithPort(const std::string& list, const std::string& port) {
   std::set<std::string> addresses;
   for (const HostPort& address : ValidAddresses(list)) addresses.insert(Bracketed(address.host) + ":" + port);
-  return addresses.empty() ? ":" + port : Join({addresses.begin(), addresses.end()}, ",");
+  // An invalid address may have been meant as a restriction.
+  if (addresses.empty()) return (list.empty() ? ":" : "127.0.0.1:") + port;
+  return Join({addresses.begin(), addresses.end()}, ",");
 }
 
 bool SharesAPort(const std::string& a, const std::string& b) {
@@ -110,14 +130,23 @@ std::string WithBothFamilies(const std::string& addresses) {
   return is_wildcard ? ":" + std::to_string(address->port) : addresses;
 }
 
-// Where the usual exporter would listen by its variables, but by default only on the hosts of `own`.
-std::string UsualAddresses(const UsualExporter& usual, const std::string& own) {
+// Returns `port` on the host that the usual exporter's variables choose, or else on the hosts of `or_else`.
+std::string OnUsualHost(const UsualExporter& usual, const std::string& port, const std::string& or_else) {
   const std::string address = UsualValue(usual, UsualSetting::kListenAddress);
-  if (!address.empty()) return WithBothFamilies(address);
+  if (!address.empty()) return WithPort(WithBothFamilies(address), port);
   const std::string host(Trim(UsualValue(usual, UsualSetting::kListenHost), "[]"));
-  std::string port = UsualValue(usual, UsualSetting::kListenPort);
-  if (port.empty()) port = std::to_string(usual.port);
-  return host.empty() ? WithPort(own, port) : WithBothFamilies(Bracketed(host) + ":" + port);
+  return host.empty() ? WithPort(or_else, port) : WithBothFamilies(Bracketed(host) + ":" + port);
+}
+
+// Where the usual exporter would listen by its variables, but by default only on the hosts of `own`.
+std::string UsualAddresses(const Exporter& exporter, const std::string& own) {
+  const UsualExporter& usual = *exporter.replaces;
+  const std::string address = WithBothFamilies(UsualValue(usual, UsualSetting::kListenAddress));
+  const std::string port = UsualValue(usual, UsualSetting::kListenPort);
+  if (address.empty()) return OnUsualHost(usual, port.empty() ? std::to_string(usual.port) : port, own);
+  // In the usual exporter the flag overrides the variable, so it may be what restricts the host.
+  const bool may_be_usual_flag = !HasPort(own, exporter.port) && !HasPort(own, 0);
+  return may_be_usual_flag && address.starts_with(':') ? WithPort(WithBothFamilies(own), address.substr(1)) : address;
 }
 
 }  // namespace
@@ -143,7 +172,9 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
     }
     const std::string variable(flag.setting->variable);
     if (!flag.value) return absl::InvalidArgumentError("flag " + flag.name + " needs a value");
-    if ((flag.setting->use == UsualSetting::kSecret && !flag.value->empty()) || HoldsCredentials(*flag.value))
+    // A command line with the login of the scrape has always started.
+    const bool has_credentials = flag.setting->use != UsualSetting::kWebPassword && HoldsCredentials(*flag.value);
+    if ((flag.setting->use == UsualSetting::kSecret && !flag.value->empty()) || has_credentials)
       return absl::InvalidArgumentError("flag " + flag.name + " has a secret, which every user can read on a command " +
                                         "line: set the variable " + variable + " instead");
     setenv(variable.c_str(), flag.value->c_str(), 1);
@@ -153,7 +184,7 @@ absl::StatusOr<SplitArguments> TakeUsualFlags(const Exporter& exporter, const st
 
 bool IsDropIn(const Exporter& exporter, const std::string& config_file, bool has_usual_flags) {
   if (!exporter.replaces || !config_file.empty() || HasOwnVariables(exporter)) return false;
-  if (has_usual_flags) return true;
+  if (has_usual_flags || UsesDefaultServer(exporter)) return true;
   return std::ranges::any_of(exporter.replaces->settings, [](const UsualSetting& setting) {
     return setting.use == UsualSetting::kServer && !Listed(std::string(setting.variable)).empty();
   });
@@ -215,8 +246,8 @@ std::vector<WebListener> DropInListeners(const Exporter& exporter, const std::op
   const UsualExporter& usual = exporter.replaces.value();
   const std::string own_port = std::to_string(exporter.port);
   const std::string by_variable = UsualValue(usual, UsualSetting::kListenAddress);
-  const std::string own = given.value_or(WithPort(WithBothFamilies(by_variable), own_port));
-  const std::string for_usual_series = UsualAddresses(usual, own);
+  const std::string own = given.value_or(OnUsualHost(usual, own_port, ""));
+  const std::string for_usual_series = UsualAddresses(exporter, own);
   // The flag may have been meant for either exporter, so its address gets the series of both.
   const bool shares_the_flag = FirstSetting(usual, [](auto& s) { return s.use == UsualSetting::kListenAddress; });
   const bool flag_is_ambiguous = shares_the_flag && by_variable.empty() && !HasPort(own, exporter.port);

@@ -261,7 +261,9 @@ HttpResponse Running::UsualMetrics(const HttpRequest& request, bool with_own_ser
   // The usual exporter queries its server at each scrape, so even its first page says whether the server is up.
   const Deadline first_polls = deadline.AtMost((deadline.at() - Clock::now()) / 2);
   while (Phase() == "starting" && !first_polls.Over()) first_polls.AtMost(kReadinessCheckInterval).Sleep();
-  const std::string own_series = with_own_series ? OwnSeries(deadline, Format::kText) : "";
+  // The page of a target describes only that server, as in the usual exporter.
+  const bool with_process = request.path == options_.usual_metrics_path;
+  const std::string own_series = with_own_series ? OwnSeries(deadline, Format::kText) : with_process ? ProcessSeries() : "";
   return UsualResponse(probes_, options_.drop_in.targets, own_series, deadline);
 }
 

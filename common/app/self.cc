@@ -130,7 +130,6 @@ void ShowProcess(Samples& out) {
     // Since boot; /proc/stat, which knows when that was, is hidden from a hardened service.
     static const double start = Now::Read().Unix(Clock::kBoot + FromSeconds(field(22) / ticks));
     out.Add(kStart, start);
-    out.Add(kExporterStart, start);  // Alert rules read this one, because no other job has it.
   }
   if (double n = OpenDescriptors(); n >= 0) out.Add(kOpenFds, n);
   rlimit limit{};
@@ -167,6 +166,14 @@ void ShowSelf(Samples& out) {
   for (auto& [server, expiry] : ServerCertificates(Now::Read())) kCertificates.Add(out, {server}, expiry);
   ShowRegistry(out);
   ShowProcess(out);
+  // Alert rules read this one, because no other job has it.
+  if (const auto start = out.of(kStart); !start.empty()) out.Add(kExporterStart, std::get<double>(start[0].value));
+}
+
+std::string ProcessSeries() {
+  Samples samples;
+  ShowProcess(samples);
+  return RenderPage({&samples}, Format::kText);
 }
 
 std::string Version() { return VERSION; }

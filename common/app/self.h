@@ -12,6 +12,8 @@ void NoteStateDirectory(bool writable);
 
 // Adds all of them, with process_* read from /proc now.
 void ShowSelf(Samples& out);
+// Returns only process_*, in the text format.
+std::string ProcessSeries();
 
 // "0.1.0", "abc1234", "0.1.0 (revision abc1234)".
 std::string Version();

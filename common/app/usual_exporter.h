@@ -17,7 +17,15 @@ struct UsualSetting {
     kListenHost,
     kListenPort,
     kMetricsPath,
-    kIgnored,  // The exporter names it at the start.
+    // These protect all ports, as the keys of --web.config.file do.
+    kWebUser,
+    kWebPassword,
+    kWebPasswordHash,
+    kWebCertificateFile,
+    kWebKeyFile,
+    kWebClientCaFile,
+    kWebMinTlsVersion,  // Such as TLS1.2.
+    kIgnored,           // The exporter names it at the start.
   };
 
   Use use;
@@ -51,4 +59,6 @@ struct UsualExporter {
   bool (*is_monitored)(std::string_view address) = nullptr;
   // If it has a flag --config.file, too, these are the keys of that file. Such a file is ignored.
   std::vector<std::string_view> config_keys = {};
+  // Whether it often runs with its default address, as a sidecar does. Any of its variables then makes a drop-in.
+  bool has_default_server = false;
 };

@@ -64,6 +64,9 @@ std::string ReadHeaders(Fields fields) {
 
 }  // namespace
 
+// crypt(3) would treat any other text as a weak DES hash.
+bool IsBcryptHash(const std::string& text) { return text.starts_with("$2") && text.size() == 60; }
+
 absl::StatusOr<WebConfig> ReadWebConfig(Fields fields) {
   WebConfig config;
   config.tls = ReadServerTls(fields.Map("tls_server_config"));
@@ -73,9 +76,7 @@ absl::StatusOr<WebConfig> ReadWebConfig(Fields fields) {
   Fields users = fields.Map("basic_auth_users");
   for (const std::string& name : users.Keys()) {
     const std::string hash = users.String(name);
-    // crypt(3) would treat any other text as a weak DES hash.
-    if (!hash.starts_with("$2") || hash.size() != 60)
-      users.Error(name, "not a bcrypt hash (like htpasswd -nBC 10 USER prints)");
+    if (!IsBcryptHash(hash)) users.Error(name, "not a bcrypt hash (like htpasswd -nBC 10 USER prints)");
     config.users[name] = hash;
   }
   Fields limit = fields.Map("rate_limit");

@@ -12,21 +12,26 @@
 // The file of --web.config.file, in the format that Prometheus and its exporters share.
 struct WebConfig {
   std::optional<ServerTlsOptions> tls;        // Absent for plain HTTP.
-  std::map<std::string, std::string> users;   // Their bcrypt hashes. Empty if no login is required.
+  std::map<std::string, std::string> users;   // Their bcrypt hashes.
+  std::string plain_login;                    // USER:PASSWORD, which is required if there are no `users`. May be empty.
   std::string headers;                        // Added to every response. Each line ends with CRLF.
   double requests_per_second = 0, burst = 0;  // 0 means no limit.
 };
 absl::StatusOr<WebConfig> ReadWebConfig(Fields fields);
+bool IsBcryptHash(const std::string& text);
 
 // Controls access to the exporter's web server according to --web.config.file. The file is read again when it changes.
 // While it is invalid, the previous version remains in use. The class is thread-safe.
 class WebGuard {
  public:
-  // An empty `file` allows all requests. Fails if the file or one of its certificates is invalid.
-  static absl::StatusOr<std::unique_ptr<WebGuard>> Open(const std::string& file);
+  // Fails if the file or one of its certificates is invalid. `file` may be empty. The login and the TLS of `inherited`
+  // each apply unless the file has its own.
+  static absl::StatusOr<std::unique_ptr<WebGuard>> Open(const std::string& file, WebConfig inherited = {});
   ~WebGuard();
   std::shared_ptr<ServerTls> tls() const;  // Null for plain HTTP. It never changes.
-  // Passes an allowed request to `handler`. Responds to others with 401 or 429.
+  // Why the inherited settings are unusable. If they are, no request is allowed.
+  absl::Status inherited_status() const;
+  // Passes an allowed request to `handler`. Responds to others with 401, 429 or 503.
   HttpResponse Answer(const HttpRequest& request, const HttpServer::Handler& handler);
 
  private:

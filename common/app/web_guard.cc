@@ -41,6 +41,8 @@ struct WebGuard::State {
     Instant counted;
   };
   std::string file;
+  WebConfig inherited;
+  absl::Status inherited_status;
   std::shared_ptr<ServerTls> tls;
   Guarded<Rules> rules;
   Guarded<Tokens> tokens;
@@ -64,9 +66,11 @@ struct WebGuard::State {
   }
 
   bool IsAuthorized(const WebConfig& config, const std::string& authorization) {
-    if (config.users.empty()) return true;
+    if (config.users.empty() && config.plain_login.empty()) return true;
     auto login = LoginIn(authorization);
     if (!login) return false;
+    // The time that a comparison of digests takes reveals nothing about the password.
+    if (config.users.empty()) return Sha256(login->user + ':' + login->password) == Sha256(config.plain_login);
     auto user = config.users.find(login->user);
     // An unknown user takes as long as a known one, so that the timing does not reveal user names.
     const std::string& hash = user != config.users.end() ? user->second : config.users.begin()->second;
@@ -100,7 +104,7 @@ struct WebGuard::State {
   }
 };
 
-absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file) {
+absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file, WebConfig inherited) {
   auto state = std::make_unique<State>();
   state->file = file;
   State::Rules rules{file.empty() ? "" : FileStamp(file), std::make_shared<const WebConfig>()};
@@ -117,6 +121,15 @@ absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file
     }
     rules.config = std::make_shared<const WebConfig>(*std::move(read));
   }
+  if (inherited.tls && !state->tls) {
+    auto tls = ServerTls::Create(*inherited.tls);
+    state->inherited_status = tls.status();
+    if (tls.ok()) state->tls = *std::move(tls);
+  }
+  for (const auto& [user, hash] : inherited.users)
+    if (rules.config->users.empty() && !IsBcryptHash(hash))
+      state->inherited_status = absl::InvalidArgumentError("the hash for basic authentication is not a bcrypt hash");
+  state->inherited = std::move(inherited);
   state->rules.With([&](State::Rules& r) { r = std::move(rules); });
   return std::unique_ptr<WebGuard>(new WebGuard(std::move(state)));
 }
@@ -124,13 +137,16 @@ absl::StatusOr<std::unique_ptr<WebGuard>> WebGuard::Open(const std::string& file
 WebGuard::WebGuard(std::unique_ptr<State> state) : state_(std::move(state)) {}
 WebGuard::~WebGuard() = default;
 std::shared_ptr<ServerTls> WebGuard::tls() const { return state_->tls; }
+absl::Status WebGuard::inherited_status() const { return state_->inherited_status; }
 
 HttpResponse WebGuard::Answer(const HttpRequest& request, const HttpServer::Handler& handler) {
   const auto config = state_->Newest();
   HttpResponse response;
-  if (!state_->HasToken(*config))
+  if (!state_->inherited_status.ok())
+    response = TextResponse(503, "the settings for TLS or the login are unusable: see the exporter's log\n");
+  else if (!state_->HasToken(*config))
     response = TextResponse(429, "too many requests\n");
-  else if (!state_->IsAuthorized(*config, request.authorization))
+  else if (!state_->IsAuthorized(config->users.empty() ? state_->inherited : *config, request.authorization))
     response = TextResponse(401, "unauthorized\n", "WWW-Authenticate: Basic\r\n");
   else
     response = handler(request);

@@ -143,9 +143,6 @@ bool IsGivenServer(std::string_view address) {
 
 std::vector<UsualSetting> RedisExporterSettings() {
   using enum UsualSetting::Use;
-  constexpr std::string_view kNoPassword = "the series are served WITHOUT A PASSWORD; set one with --web.config.file";
-  constexpr std::string_view kNoTls =
-      "the series are served over PLAIN HTTP, so a scrape job with https fails; set up TLS with --web.config.file";
   constexpr std::string_view kNoSeries = "its series are not served";
   constexpr std::string_view kNoScan = "keys are never scanned; name them in REDIS_EXPORTER_CHECK_SINGLE_KEYS";
   constexpr std::string_view kOneNode = "only the node in REDIS_ADDR and its keys are served";
@@ -168,10 +165,15 @@ std::vector<UsualSetting> RedisExporterSettings() {
       {kObeyed, "REDIS_EXPORTER_INCL_SYSTEM_METRICS", "include-system-metrics", "", kSwitch},  // Always served.
       {kListenAddress, "REDIS_EXPORTER_WEB_LISTEN_ADDRESS"},
       {kMetricsPath, "REDIS_EXPORTER_WEB_TELEMETRY_PATH"},
+      {kWebUser, "REDIS_EXPORTER_BASIC_AUTH_USERNAME", "basic-auth-username"},
+      {kWebPassword, "REDIS_EXPORTER_BASIC_AUTH_PASSWORD", "basic-auth-password"},
+      {kWebPasswordHash, "REDIS_EXPORTER_BASIC_AUTH_HASH_PASSWORD", "basic-auth-hash-password"},
+      {kWebCertificateFile, "REDIS_EXPORTER_TLS_SERVER_CERT_FILE", "tls-server-cert-file"},
+      {kWebKeyFile, "REDIS_EXPORTER_TLS_SERVER_KEY_FILE", "tls-server-key-file"},
+      {kWebClientCaFile, "REDIS_EXPORTER_TLS_SERVER_CA_CERT_FILE", "tls-server-ca-cert-file"},
+      {kWebMinTlsVersion, "REDIS_EXPORTER_TLS_SERVER_MIN_VERSION", "tls-server-min-version"},
 
       // These change what the scrape job gets.
-      {kIgnored, "REDIS_EXPORTER_BASIC_AUTH_*", "basic-auth-*", kNoPassword},
-      {kIgnored, "REDIS_EXPORTER_TLS_SERVER_*", "tls-server-*", kNoTls},
       {kIgnored, "REDIS_EXPORTER_NAMESPACE", "namespace",
        "the names of the series always begin with redis_; rename them with the job's metric_relabel_configs"},
       {kIgnored, "REDIS_EXPORTER_APPEND_INSTANCE_ROLE_LABEL", "append-instance-role-label",
@@ -221,5 +223,6 @@ UsualExporter RedisExporter() {
           .configuration = RedisExporterConfiguration,
           .aliases = {{"/health", "/-/healthy"}},
           .target_path = "/scrape",
-          .is_monitored = IsGivenServer};
+          .is_monitored = IsGivenServer,
+          .has_default_server = true};
 }

@@ -182,11 +182,12 @@ TEST(RedisDropIn, ScrapeAcceptsOnlyItsOwnServer) {
 TEST(RedisDropIn, NamesWhatChangesTheScrapeAndLeavesOurOwnFlags) {
   Exporter exporter;
   exporter.replaces = RedisExporter();
-  const auto split = TakeUsualFlags(exporter, {"exporter", "--check-config", "--basic-auth-username", "u", "-debug",
-                                               "--tls-server-cert-file=/c", "--namespace=x", "--log.level=info"});
+  const auto split = TakeUsualFlags(exporter, {"exporter", "--check-config", "--script", "s", "-debug",
+                                               "--count-keys=a*", "--namespace=x", "--log.level=info"});
   EXPECT_THAT(split.value().own, ElementsAre("exporter", "--check-config", "--log.level=info"));
-  EXPECT_THAT(split.value().flag_warnings, ElementsAre(HasSubstr("WITHOUT A PASSWORD"), HasSubstr("--log.level"),
-                                                       HasSubstr("PLAIN HTTP"), HasSubstr("always begin with redis_")));
+  EXPECT_THAT(split.value().flag_warnings,
+              ElementsAre(HasSubstr("not served"), HasSubstr("--log.level"), HasSubstr("never scanned"),
+                          HasSubstr("always begin with redis_")));
   EXPECT_THAT(std::string(TakeUsualFlags(exporter, {"exporter", "--redis.password=x"}).status().message()),
               HasSubstr("REDIS_PASSWORD"));
 }
