@@ -75,6 +75,7 @@ struct Pacing {
   QueryTimeout timeout;
   Duration interval, route_interval, canary_interval, heartbeat_interval;
   std::optional<Duration> lone_interval;
+  bool tests_disk;
 };
 
 Pacing ReadPacing(Fields& top, Fields& defaults) {
@@ -87,6 +88,7 @@ Pacing ReadPacing(Fields& top, Fields& defaults) {
   p.canary_interval = watch.Time("canary_interval", 15s, 0s, 1h);
   if (p.canary_interval > 0s && p.canary_interval < 1s)
     watch.Error("canary_interval", "must be at least 1s, or 0s to switch that check off");
+  p.tests_disk = watch.Bool("disk_test", true);
   p.heartbeat_interval = heartbeat.Time("interval", 1s, 100ms, 1h);
   if (!heartbeat.Bool("enabled", false)) p.heartbeat_interval = 0s;
   else if (p.canary_interval == 0s) heartbeat.Error("enabled", "needs watch.canary_interval");
@@ -99,6 +101,7 @@ void SetIntervals(const Pacing& pacing, SiteOptions& site) {
   site.look_deadline = pacing.timeout.limit;
   site.route_interval = pacing.route_interval;
   site.canary_interval = pacing.canary_interval;
+  site.tests_disk = pacing.tests_disk;
   site.heartbeat_interval = pacing.heartbeat_interval;
 }
 

@@ -94,6 +94,7 @@ struct SiteOptions {
   bool read_only_accepts_primary = false;
   Duration route_interval{}, canary_interval{};  // of fresh sessions; canary 0: none
   Duration heartbeat_interval{};        // 0: none
+  bool tests_disk = true;               // The canary makes the server write a temporary file.
   std::vector<HaproxyOptions> haproxies;
   EtcdOptions etcd;
   TargetLabels labels;                // of its members in /discovery

@@ -67,7 +67,8 @@ void AddMembers(const BoardPointer& board, const DataSet& d, const SiteOptions& 
     if (!member.address.host.empty() && site.canary_interval > Duration::zero()) {
       const QueryTimeout timeout = site.query_timeout.AtLeast(kLoginTimeout);
       AddAtSite(targets, d, site, kCanaryTarget, label, timeout)
-          .Make<CanaryEye>(board, id, WithTimeout(connection, timeout), site.canary_interval, site.heartbeat_interval);
+          .Make<CanaryEye>(board, id, WithTimeout(connection, timeout), site.canary_interval, site.heartbeat_interval,
+                           site.tests_disk);
     }
     if (!member.patroni.api_url.empty())
       AddAtSite(targets, d, site, kPatroniTarget, label)

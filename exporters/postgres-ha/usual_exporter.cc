@@ -253,7 +253,9 @@ absl::StatusOr<UsualConfiguration> ReadUsualConfiguration() {
       warnings.push_back(given->variable + ": the usual port serves only the first server; scrape " + server.member() +
                          " through /discovery on the exporter's own port");
   }
-  return UsualConfiguration{WithAdvisedKeys({ListOf("clusters", clusters)}), targets, warnings};
+  // Each poll counts as a commit in the user's graphs, and each test of the disk as a temporary file.
+  const std::string watch = MapOf("watch", {"interval: 1s", "disk_test: false"});
+  return UsualConfiguration{WithAdvisedKeys({ListOf("clusters", clusters), watch}), targets, warnings};
 }
 
 // The texts live as long as the program.

@@ -40,12 +40,13 @@ ConnectionOptions ForCanary(ConnectionOptions options) {
 }  // namespace
 
 CanaryEye::CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member,
-                     ConnectionOptions options, Duration interval, Duration heartbeat_interval)
+                     ConnectionOptions options, Duration interval, Duration heartbeat_interval, bool tests_disk)
     : board_(std::move(board)),
       member_(std::move(member)),
       eye_("canary " + member_.site + "/" + member_.name),
       interval_(interval),
       heartbeat_interval_(heartbeat_interval),
+      tests_disk_(tests_disk),
       session_(ForCanary(std::move(options)), heartbeat_interval > 0s ? kGiveUpHeartbeat : kGiveUp) {}
 
 void CanaryEye::Post(Instant begin, decltype(Evidence::seen) seen) {
@@ -95,15 +96,16 @@ absl::Status CanaryEye::OpenNew(const Deadline& deadline) {
   const bool describes = is_compared && !in_trouble_ && !session_.connection().open();
   if (session_.connection().shares_session()) properties_ = {};  // Each session of a pool has settings of its own.
   auto statements = describes ? properties_.Statements() : std::vector<std::vector<Statement>>();
-  statements.insert(statements.begin(), {kRoom});
+  if (tests_disk_) statements.insert(statements.begin(), {kRoom});
   auto answers = heartbeat_interval_ > 0s ? session_.SeeAnd(statements, deadline, look)
                                           : session_.SeeRoleAnd(statements, deadline, look);
   PropertyReader::Result described;
-  if (describes && answers.ok()) described = properties_.Read(std::span(*answers).subspan(1));
+  if (describes && answers.ok()) described = properties_.Read(std::span(*answers).subspan(tests_disk_ ? 1 : 0));
   owes_properties_ = answers.ok() && !in_trouble_ && (!is_compared || described.is_outdated);
-  const absl::Status room = answers.ok() ? answers->at(0).status() : absl::OkStatus();
+  const bool has_tested = tests_disk_ && answers.ok();
+  const absl::Status room = has_tested ? answers->at(0).status() : absl::OkStatus();
   const bool disk_full = FailedAs(room) == Answer::kFailing;
-  const bool disk_untested = answers.ok() && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
+  const bool disk_untested = has_tested && room.ok() && answers->at(0)->rows == std::vector<Row>{{std::nullopt}};
   Post(begun_, CanaryLook{look.answer, Seconds(Clock::now() - begun_), disk_full, look.waits_for_pool, look.error,
                           described.properties, disk_untested});
   NoteShutdown(look);

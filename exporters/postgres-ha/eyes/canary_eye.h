@@ -23,7 +23,7 @@
 class CanaryEye : public Collector {
  public:
   CanaryEye(std::shared_ptr<DataSetBoard> board, MemberId member, ConnectionOptions options,
-            Duration interval, Duration heartbeat_interval);
+            Duration interval, Duration heartbeat_interval, bool tests_disk);
   Next Look(const Deadline& deadline) override;
 
  private:
@@ -39,6 +39,7 @@ class CanaryEye : public Collector {
   const MemberId member_;
   const std::string eye_;
   const Duration interval_, heartbeat_interval_;
+  const bool tests_disk_;
   Session session_;
   PropertyReader properties_;
   bool owes_properties_ = false;  // The next session is due as soon as the server is compared.

@@ -105,6 +105,8 @@ class PostgresProber : public Prober {
   std::vector<const StatisticsQuery*> ServedQueries(int version) const;
   Polled ReadPolls() const;
   absl::Status MayLogIn() const;
+  absl::StatusOr<std::vector<absl::StatusOr<Rows>>> RunStatistics(const std::vector<std::vector<Statement>>& groups,
+                                                                  const Deadline& deadline);
   absl::StatusOr<Results> Query(int version, const Deadline& deadline);
   absl::StatusOr<Results> QueryPolledServer(const Polled& polled, const Deadline& deadline);
   absl::StatusOr<Results> QueryDirectly(const Polled& polled, const Deadline& deadline);
@@ -123,8 +125,9 @@ class PostgresProber : public Prober {
   TableStatistics tables_;
   std::unique_ptr<Connection> connection_;  // Between requests it is in `parked_`.
   ParkedConnection parked_;
-  bool may_list_wal_ = false;      // As of the last request.
-  double start_unix_seconds_ = 0;  // Identifies the server that `sizes_` and `tables_` describe.
+  bool may_list_wal_ = false;       // As of the last request.
+  bool has_failing_query_ = false;  // Likewise.
+  double start_unix_seconds_ = 0;   // Identifies the server that `sizes_` and `tables_` describe.
   DatabaseSizes sizes_;
   double polled_start_unix_seconds_ = 0;  // As of the last direct request.
   double requests_ = 0;
@@ -172,6 +175,21 @@ absl::Status PostgresProber::MayLogIn() const {
                                       ": the server has too many clients, so no session is opened for statistics");
 }
 
+// Each transaction counts as a commit in the user's graphs. So in a drop-in the groups share one while none fails.
+absl::StatusOr<std::vector<absl::StatusOr<Rows>>> PostgresProber::RunStatistics(
+    const std::vector<std::vector<Statement>>& groups, const Deadline& deadline) {
+  const auto has_failed = [](const absl::StatusOr<Rows>& rows) { return !rows.ok(); };
+  if (probe_.direct && !has_failing_query_ && connection_->owns_session()) {
+    std::vector<Statement> all;
+    for (auto& group : groups) all.insert(all.end(), group.begin(), group.end());
+    auto answers = connection_->Run({all}, deadline);
+    if (!answers.ok() || std::ranges::none_of(*answers, has_failed)) return answers;
+  }
+  auto answers = RunWithTimeouts(*connection_, groups, deadline);
+  has_failing_query_ = !answers.ok() || std::ranges::any_of(*answers, has_failed);
+  return answers;
+}
+
 absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const Deadline& deadline) {
   if (!connection_->Listen().ok()) {
     if (auto allowed = MayLogIn(); !allowed.ok()) return allowed;
@@ -189,7 +207,7 @@ absl::StatusOr<PostgresProber::Results> PostgresProber::Query(int version, const
   const bool sets_up = !connection_->shares_session();
   if (sets_up) groups.insert(groups.begin(), {kProbeSetup});
 
-  auto answers = RunWithTimeouts(*connection_, groups, deadline);
+  auto answers = RunStatistics(groups, deadline);
   if (!answers.ok()) return answers.status();
   auto answer = answers->begin() + (sets_up ? 1 : 0);
   Results results;

@@ -10,7 +10,7 @@ namespace reload_test {
 
 constexpr char kText[] = R"(
 defaults: {user: exporter, password: secret, database: postgres, sslmode: prefer, query_timeout: 500ms}
-watch: {interval: 250ms, route_interval: 5s, canary_interval: 15s}
+watch: {interval: 250ms, route_interval: 5s, canary_interval: 15s, disk_test: true}
 heartbeat: {enabled: true, interval: 1s}
 clusters:
   - name: sentinel
@@ -39,6 +39,7 @@ TEST(PostgresReload, ReplacesTheEyesThatUseAChangedKey) {
                            {"interval: 250ms", "interval: 300ms", {"postgres"}},
                            {"route_interval: 5s", "route_interval: 6s", {"route_fresh"}},
                            {"canary_interval: 15s", "canary_interval: 16s", {"canary"}},
+                           {"disk_test: true", "disk_test: false", {"canary"}},
                            {"interval: 1s", "interval: 2s", {"canary"}},
                            {"patroni: \"http://10.0.0.11:8008\"", "patroni: \"http://10.0.0.12:8008\"", {"patroni"}},
                            {"/patroni.pem", "/other.pem", {"patroni"}},
