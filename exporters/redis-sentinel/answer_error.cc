@@ -1,10 +1,10 @@
 #include "exporters/redis-sentinel/answer_error.h"
 
 #include <algorithm>
-#include <span>
 
 #include "common/system/errors.h"
 #include "common/system/network_fault.h"
+#include "common/text/strings.h"
 #include "common/utf8.h"
 
 std::string CodeOf(const std::string& line) { return line.substr(0, line.find(' ')); }
@@ -23,8 +23,16 @@ constexpr std::string_view kRequestErrors[] = {
     "UNKILLABLE", "UNBLOCKED", "INVALIDOBJ", "NOPROTO",   "NOAUTH",   "NOPERM",       "WRONGPASS", "DENIED",
     "CROSSSLOT",  "MOVED",     "ASK",        "TRYAGAIN",  "REDIRECT", "NOMASTERLINK", "IOERR",     "BUSY"};
 
-bool HasCode(const absl::Status& error, std::span<const std::string_view> codes) {
-  return std::ranges::count(codes, CodeOf(ErrorReplyOf(error))) > 0;
+// Whether a reply to a poll depends on who asks, or on the command. Any other error is the server's.
+bool ConcernsExporter(const std::string& reply) {
+  constexpr std::string_view kWords[] = {"auth",     "password", "user", "permission", "not allowed", "command",
+                                         "argument", "syntax",   "know", "support",    "invalid",     "protocol"};
+  const std::string code = CodeOf(reply);
+  const bool has_own_code = code != "ERR" && std::ranges::all_of(code, [](char c) { return c >= 'A' && c <= 'Z'; });
+  if (has_own_code) return !IsUnfamiliarError(code) || reply.find("AUTH") != reply.npos;
+  // Proxies and providers use ERR for everything, or no code at all.
+  const std::string text = AsciiLower(reply);
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return text.find(word) != text.npos; });
 }
 
 // Makes a line from a server safe for the log.
@@ -76,16 +84,14 @@ absl::Status ErrorOf(const std::string& line) {
 }
 
 PollOutcome OutcomeOf(const absl::Status& error) {
-  // These errors affect every client, not only the exporter.
-  static constexpr std::string_view kGeneralErrors[] = {"LOADING", "MASTERDOWN", "BUSY",       "MISCONF",
-                                                        "OOM",     "READONLY",   "NOREPLICAS", "CLUSTERDOWN"};
   if (NetworkFaultOf(error) == NetworkFault::kCertificateExpired) return PollOutcome::kRefusingWork;
-  const bool general = HasCode(error, kGeneralErrors) || IsOutOfClients(error);
+  const std::string reply = ErrorReplyOf(error);
   switch (error.code()) {
     case absl::StatusCode::kFailedPrecondition:
-      return general ? PollOutcome::kRefusingWork : PollOutcome::kRejectsExporter;
+      return reply.empty() || ConcernsExporter(reply) ? PollOutcome::kRejectsExporter : PollOutcome::kRefusingWork;
     case absl::StatusCode::kUnavailable:
-      return general ? PollOutcome::kRefusingWork : IsRefused(error) ? PollOutcome::kClosed : PollOutcome::kSilent;
+      if (!reply.empty()) return PollOutcome::kRefusingWork;
+      return IsRefused(error) ? PollOutcome::kClosed : PollOutcome::kSilent;
     case absl::StatusCode::kDeadlineExceeded:
       return PollOutcome::kSilent;
     case absl::StatusCode::kResourceExhausted:
@@ -97,6 +103,6 @@ PollOutcome OutcomeOf(const absl::Status& error) {
 }
 
 PollOutcome OutcomeOfWrite(const absl::Status& error) {
-  const bool unfamiliar = absl::IsFailedPrecondition(error) && !HasCode(error, kRequestErrors);
-  return unfamiliar ? PollOutcome::kRefusingWork : OutcomeOf(error);
+  if (!absl::IsFailedPrecondition(error)) return OutcomeOf(error);
+  return IsUnfamiliarError(CodeOf(ErrorReplyOf(error))) ? PollOutcome::kRefusingWork : PollOutcome::kRejectsExporter;
 }

@@ -34,6 +34,8 @@ const Cause kUnknownMaster{
 
 const Cause kBusy{"busy", "a script or a module command blocks it",
                   "Run SCRIPT KILL or FUNCTION KILL there, or wait for the script.", kNoMaster, FaultLevel::kOutage};
+const Cause kServerError{"server_error", "it responds with an error of its own", "Act on that error, and read its log.",
+                         kNoMaster, FaultLevel::kOutage};
 const Cause kNameUnresolved{"name_unresolved", "its name does not resolve",
                             "Check whether its host or container runs, and look up its name.", kNoMaster,
                             FaultLevel::kOutage};
@@ -78,7 +80,7 @@ const Cause kRouteRefused{"route_refused",
 const Cause kRouteSilent{"route_silent", "no server responds behind it, or its name does not resolve",
                          "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown,
                          FaultLevel::kOutage};
-const Cause kRouteRejects{"route_rejects", "the server behind it is loading, busy or cut off from its master", "",
+const Cause kRouteRejects{"route_rejects", "it responds with an error of the proxy, or of the server behind it", "",
                           kWriteRouteDown, FaultLevel::kOutage};
 const Cause kRouteToReplica{"route_to_replica", "it sends clients to a replica, where writes fail",
                             "Make the proxy or Service select only the master.", kWriteRouteDown, FaultLevel::kOutage};

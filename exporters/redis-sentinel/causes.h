@@ -14,6 +14,8 @@
 extern const Cause kNotRunning, kMasterUnresponsive, kIsReplica, kUnknownMaster, kBusy, kNameUnresolved, kEmptied;
 // The same as kNotRunning, if no replica could copy what the master loads or have replaced it.
 extern const Cause kOnlyServerNotRunning;
+// An error that does not depend on the exporter, and has no cause of its own.
+extern const Cause kServerError;
 // A server fails new clients, although it may still serve the connected ones. See also kTooManyClients.
 extern const Cause kExpiredCertificate, kNotAccepting, kApplicationRejected, kApplicationFails, kDeniesClients;
 // The Sentinels can neither tell clients where the master is, nor replace it.

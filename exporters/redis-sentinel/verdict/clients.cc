@@ -59,6 +59,8 @@ void NewClients::Record(const Look& poll, const std::string& server, const absl:
   const PollOutcome outcome = OutcomeOf(status);
   if (outcome == PollOutcome::kRejectsExporter || outcome == PollOutcome::kLocalError)
     check.cause = &kNewClientUnchecked;
+  // The regular polls report a server that is loading or busy.
+  if (outcome == PollOutcome::kRefusingWork && !absl::IsUnavailable(status)) check.cause = &kServerError;
   const std::optional<Accepted> accepted = AcceptedBy(server, members);
   if (!IsUnanswered(outcome) || !accepted) return;
   const bool accepted_none = before && accepted->connections && accepted->connections == before->connections;

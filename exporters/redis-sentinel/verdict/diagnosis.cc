@@ -129,6 +129,7 @@ const Cause* FaultWhileUp(const Cause* cause) {
                                                                {&kExporterRejected, &kFewerReplicas},
                                                                {&kExpiredCertificate, &kLesserFault},
                                                                {&kNotAccepting, &kLesserFault},
+                                                               {&kServerError, &kLesserFault},
                                                                {&kDeniesClients, &kLesserFault},
                                                                {&kApplicationRejected, &kLesserFault},
                                                                {&kApplicationFails, &kLesserFault},
@@ -152,6 +153,7 @@ const Cause* WhyDown(const WatchedNodes& nodes) {
   if (const Cause* cause = CauseForAllClients(poll.status)) return cause;
   if (const Cause* cause = WhyRejected(poll.status)) return cause;
   if (IsBusy(poll.status)) return &kBusy;
+  if (OutcomeOf(poll.status) == PollOutcome::kRefusingWork) return &kServerError;
   if (const NetworkFault fault = NetworkFaultOf(poll.status);
       fault == NetworkFault::kNoSuchName || fault == NetworkFault::kLookupFailed)
     return &kNameUnresolved;

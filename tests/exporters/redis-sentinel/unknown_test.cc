@@ -49,6 +49,22 @@ TEST(Unknown, MasterThatRejectsTheExporterIsNotDown) {
   }
 }
 
+TEST(Unknown, AnyOtherErrorIsTheServersAndIsQuoted) {
+  for (const std::string reply : {"ERR max requests limit exceeded", "no upstream host", "SUSPENDED by its user"}) {
+    FromTheStart c;
+    c.Live(0, Answered(MasterInfo()));
+    c.Live(10, Failed(ErrorOf(reply)));
+    EXPECT_EQ(c.Value("ha_service_up"), 0) << reply;
+    std::string text;
+    const Report status = c.Status();
+    for (auto& [label, row] : status.now.rows) text += row;
+    EXPECT_NE(text.find(reply), text.npos) << text;
+    EXPECT_NE(text.find("an error of its own"), text.npos) << text;
+    c.Live(20, Answered(MasterInfo()));
+    EXPECT_EQ(c.Value("ha_service_up"), 1) << reply;
+  }
+}
+
 // Examples are a container's address, a TLS port, and a name that only the Sentinels can resolve.
 TEST(Unknown, AddressThatOnlyTheSentinelsReachIsNotDown) {
   for (auto& status : {kTimeout, kNoRoute, kReset, kRefused}) {
@@ -137,7 +153,8 @@ TEST(Unknown, OnlyTheServersReplyDecidesAndNotTheMessage) {
   const absl::Status busy = Reworded(ErrorOf("BUSY Redis is busy running a script"), "in other words");
   EXPECT_TRUE(IsBusy(busy));
   EXPECT_EQ(OutcomeOf(busy), PollOutcome::kRefusingWork);
-  EXPECT_EQ(OutcomeOf(Named("OOM : MISCONF ", ErrorOf("ERR a script says: BUSY now"))), PollOutcome::kRejectsExporter);
+  EXPECT_EQ(OutcomeOf(Named("OOM : MISCONF ", ErrorOf("ERR invalid argument: BUSY now"))),
+            PollOutcome::kRejectsExporter);
   EXPECT_FALSE(IsOutOfClients(absl::UnavailableError("ERR max number of clients reached")));
 }
 
