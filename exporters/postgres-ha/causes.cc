@@ -599,6 +599,9 @@ const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOuta
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",
                         FaultLevel::kDefect};
+const Cause kRestarting{"restarting", "it keeps restarting",
+                        "Read in its log why it stops. Look for a crash, a lack of memory or a failing liveness probe.",
+                        kTicket, FaultLevel::kDefect};
 const Cause kWritePortOftenDown{"write_port_often_down", "the write port fails again and again", kCompareOutages,
                                 "PostgresOftenDown", FaultLevel::kOutage};
 const Cause kWritePortFailsOften{"write_port_fails_often", "the write port fails now and then", kCompareOutages,

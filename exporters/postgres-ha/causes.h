@@ -102,6 +102,7 @@ extern const Cause kCommitsWouldWaitInPair;
 // The only member has lost the standby that it streamed to, or the server that it followed.
 extern const Cause kStandbyGone, kWithoutUpstream;
 // Outages that keep recurring, of the leader, its ports and the application. See downtime.h.
+extern const Cause kRestarting;
 extern const Cause kOftenDown, kFailsOften, kWritePortOftenDown, kWritePortFailsOften, kReadPortFailsOften,
     kClientsOftenFail, kClientsSometimesFail;
 

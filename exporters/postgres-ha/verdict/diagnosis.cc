@@ -218,6 +218,16 @@ Causes OfStandbyCluster(const ClusterSnapshot& cluster) {
   return causes;
 }
 
+// The cause also lasts through each restart, or its ticket would begin to wait anew. Restarts that cost much time have
+// an alert of their own.
+Causes OfRestarts(const ClusterSnapshot& cluster) {
+  Causes causes;
+  for (auto& m : cluster.members)
+    if (m.IsDistinct() && m.restarts.KeepHappening(cluster.now.at) && !cluster.postgres.RepeatedOutages(cluster.now))
+      causes.push_back({&cause::kRestarting, m.label});
+  return causes;
+}
+
 Causes OfState(const ClusterSnapshot& cluster) {
   if (cluster.state.up == false) return Explaining(cause::kNoLeader, OfOutage(cluster));
   if (cluster.state.split_brain) return OfSplitBrain(cluster);
@@ -306,6 +316,7 @@ Causes OfUnmonitoredSites(const ClusterSnapshot& cluster) {
 
 std::vector<Diagnosis> CausesOf(const ClusterSnapshot& cluster) {
   Causes causes = WithMissingData(cluster, OfState(cluster));
+  Append(causes, OfRestarts(cluster));
   for (Diagnosis& found : causes) {
     const auto* error = std::get_if<std::string>(&found.detail);
     if (found.cause == cause::Of(Answer::kDenied) && error != nullptr && ConcernsDatabase(*error))

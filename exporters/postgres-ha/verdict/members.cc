@@ -128,6 +128,7 @@ void RecordPoll(Member& m, const SqlLook& look, PollTime time) {
   if (m.wal.furthest() != before) m.wal.advanced_at = time.end;
   m.server.system_identifier = look.system_identifier;
   m.server.start_unix_seconds = look.start_unix_seconds;
+  m.restarts.Observe(look.start_unix_seconds, time.end);
   m.server.limits = look.limits;
   m.server.synchronous_standby_names = look.synchronous_standby_names;
   m.server.replay_delay_seconds = look.replay_delay_seconds;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/verdict/restarts.h"
 #include "common/verdict/seen.h"
 #include "exporters/postgres-ha/config.h"
 #include "exporters/postgres-ha/evidence.h"
@@ -112,6 +113,7 @@ struct Member {
   Feed feed;
   WriteRecord writes;
   StopSigns stop;
+  Restarts restarts;
   PatroniRecord patroni;
   Seen<Activity> activity;
   Seen<ServerHealth> health;

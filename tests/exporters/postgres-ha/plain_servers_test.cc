@@ -72,6 +72,31 @@ TEST(PlainPair, DisconnectedStandbyThatLagsRaisesOneAlert) {
   EXPECT_THAT(pair.Alerts(), ElementsAre(kNoCandidate));
 }
 
+TEST(PlainPair, AServerThatKeepsRestartingRaisesATicketUntilItIsStable) {
+  for (const auto& [name, period_seconds] : {std::pair("pg1", 60), {"pg2", 60}, {"pg1", 900}}) {
+    PlainServers pair = PlainServers::Pair();
+    pair.Run(10);
+    for (int restart = 0; restart < 4; ++restart) {
+      EXPECT_THAT(pair.Alerts(), IsEmpty());
+      pair.servers[name].start_unix_seconds = kOrigin + pair.at;
+      pair.Run(period_seconds);
+    }
+    EXPECT_THAT(pair.Alerts(), ElementsAre("PostgresNeedsAttention"));
+    EXPECT_THAT(pair.Page().now.rows, Contains(Pair("Why", HasSubstr(name + std::string(": it keeps restarting")))));
+    pair.Run(period_seconds + 200);
+    EXPECT_THAT(pair.Alerts(), IsEmpty());
+  }
+}
+
+TEST(PlainPair, AnAddressThatLeadsToTwoStandbysInTurnHasNotRestarted) {
+  PlainServers pair = PlainServers::Pair();
+  for (int turn = 0; turn < 12; ++turn) {
+    pair.servers["pg2"].start_unix_seconds += turn % 2 == 0 ? 100 : -100;
+    pair.Run(30);
+  }
+  EXPECT_THAT(pair.Alerts(), IsEmpty());
+}
+
 TEST(PlainPair, OutageNamesTheStandbyForAManualFailover) {
   PlainServers pair = PlainServers::Pair();
   pair.Run(10);
