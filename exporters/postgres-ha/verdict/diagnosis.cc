@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/match.h"
+#include "exporters/postgres-ha/verdict/plain_standbys.h"
 #include "exporters/postgres-ha/verdict/promotion.h"
 #include "exporters/postgres-ha/verdict/replay.h"
 #include "exporters/postgres-ha/verdict/takeover.h"
@@ -123,6 +124,12 @@ Causes OfStalledStandbys(const ClusterSnapshot& cluster) {
     const ServerHealth* health = m.health.At(cluster.now.at);
     if (limits.empty() && m.responds && health != nullptr && health->replay_paused)
       causes.push_back({&CauseOfPause(cluster, m, false), m.label});
+    if (m.lag.diverged_bytes > 0)
+      causes.push_back({&cause::kHistoryDiverged, m.label});
+    else if (limits.empty() && m.IsDistinct() && IsDisconnected(cluster, m))
+      causes.push_back({&cause::kNotConnected, m.label});
+    else if (m.lags && m.responds && std::ranges::count(causes, m.label, &Diagnosis::who) == 0)
+      causes.push_back({&cause::kDataOld, m.label, Diagnosis::Lag{m.lag.replay_seconds.value()}});
   }
   return causes;
 }
@@ -139,7 +146,8 @@ Causes OfRefusedWrites(const ClusterSnapshot& cluster) {
     const bool quote =
         m.refusal == &cause::kNewSessionsFail && m.canary.failure && !IsTimeout(m.canary.failure->answer);
     causes.push_back({m.refusal, m.label, quote ? m.canary.failure->error : ""});
-    if (m.refusal == &cause::kCommitsUnconfirmed) Append(causes, OfStalledStandbys(cluster));
+    if (m.refusal == &cause::kCommitsUnconfirmed || m.refusal == &cause::kFewSynchronous)
+      Append(causes, OfStalledStandbys(cluster));
   }
   return causes;
 }
