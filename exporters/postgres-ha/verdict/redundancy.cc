@@ -27,10 +27,24 @@ bool ServesReadRoute(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   });
 }
 
+// Whether the standby keeps up with a member that reads the archive and may be its upstream server.
+bool InheritsLagOfArchive(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
+  const double allowed_seconds = cluster.options.objectives.replication_lag_seconds + m.server.replay_delay_seconds;
+  return m.HasReceiver(cluster.now.at) && std::ranges::any_of(cluster.members, [&](const MemberSnapshot& source) {
+           const Activity* activity = source.activity.At(cluster.now.at);
+           if (!source.responds || !source.sql->archive_fed || activity == nullptr) return false;
+           const auto may_lead_there = [&](auto& sender) {
+             return source.id.site == m.id.site || sender.name == m.id.name;
+           };
+           return std::ranges::any_of(activity->senders, may_lead_there) &&
+                  m.lag.replay_seconds <= source.lag.replay_seconds.value_or(0) + allowed_seconds;
+         });
+}
+
 const Cause& CauseOfLag(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
   const Activity* activity = m.activity.At(cluster.now.at);
   const ServerHealth* health = m.health.At(cluster.now.at);
-  if (m.responds && m.sql->archive_fed) return cause::kFedFromArchive;
+  if (m.responds && (m.sql->archive_fed || InheritsLagOfArchive(cluster, m))) return cause::kFedFromArchive;
   if (!m.responds || activity == nullptr) return cause::kDataOld;
   const bool lacks_wal = m.lag.loss_seconds > cluster.options.objectives.replication_lag_seconds;
   if (health != nullptr && health->replay_paused) {

@@ -114,6 +114,24 @@ TEST(PlainPair, WaitingCommitsNameTheStandbyThatDoesNotStream) {
   }
 }
 
+TEST(PlainCascade, OnlyLagBeyondThatOfTheArchivePages) {
+  PlainServers cascade({"pg1", "pg2", "pgc1"}, {"pg1", "pg2", "pgc1"});
+  cascade.Disconnect("pg2");
+  cascade.senders().clear();
+  SqlLook& reader = cascade.servers["pg2"];
+  reader.archive_fed = true;
+  cascade.Run(10);
+  cascade.servers["pg1"].position = PlainServers::kPosition + 1000;
+  cascade.Run(40);
+  EXPECT_THAT(cascade.Alerts(), Contains("PostgresReplicationLag")) << "pgc1 streams from another server";
+  reader.activity.value().senders.push_back({"pgc1", PlainServers::kPosition, PlainServers::kPosition});
+  cascade.Run(5);
+  EXPECT_THAT(cascade.Alerts(), Not(Contains("PostgresReplicationLag")));
+  reader.position = PlainServers::kPosition + 1000;
+  cascade.Run(5);
+  EXPECT_THAT(cascade.Alerts(), Contains("PostgresReplicationLag")) << "pgc1 is behind pg2";
+}
+
 TEST(PlainPair, OutageNamesTheStandbyForAManualFailover) {
   PlainServers pair = PlainServers::Pair();
   pair.Run(10);
