@@ -450,7 +450,10 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site) (
             site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+            and on (namespace, env, environment, team, target_site) (
+              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
@@ -578,7 +581,10 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site) (
             site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+            and on (namespace, env, environment, team, target_site) (
+              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
@@ -826,7 +832,10 @@ groups:
                   ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable",exported_service=""}
                   and on (namespace, env, environment, team) (
                     site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-                    unless on (namespace, env, environment, team, target_site) site_check_up == 1
+                    and on (namespace, env, environment, team, target_site) (
+                      max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+                    )
+                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
                   )
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) backup:active_alerts

@@ -2085,7 +2085,10 @@ groups:
           )
           unless on (namespace, env, environment, team) (
             site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            unless on (namespace, env, environment, team, target_site) site_check_up == 1
+            and on (namespace, env, environment, team, target_site) (
+              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
@@ -2581,7 +2584,10 @@ groups:
                     ha_cause_level_info{cause_alert="SiteVpnDown",exported_service=""}
                     and on (namespace, env, environment, team) (
                       site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-                      unless on (namespace, env, environment, team, target_site) site_check_up == 1
+                      and on (namespace, env, environment, team, target_site) (
+                        max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+                      )
+                      unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
                     )
                   )
                   or (

@@ -21,9 +21,12 @@ SILENT_LEADERS = """group by (scope, target_site) (label_join(
 _OWN = 'check!="public",check!="provider"'
 CHECKS_PASS = f"group by (target_site) (fresh(site_check_up{{{_OWN}}}) == 1)"
 LINK_DOWN = 'ALERTS{alertname="SiteLinkDown"}'
-# The sites at which no check gets a connection. Unlike SiteLost, this includes a standby site.
+# The sites at which no check gets a connection. Unlike SiteLost, this includes a standby site. An exporter may never reach
+# the public address of its own site.
 SILENT_SITES = """(
-    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"} unless on (target_site) site_check_up == 1)"""
+    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+    and on (target_site) max by (target_site) (site_check_up) == 0
+    unless on (job, instance, target_site) site_observer_info)"""
 
 _NO_RESPONSE = "connect_.*|unreachable"
 _SILENT_CHECKS = f'site_check_failure_info{{{_OWN},reason=~"{_NO_RESPONSE}"}}'

@@ -94,6 +94,7 @@ tests:
     input_series:
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="public",env="a"}', values: 0x70}
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
       - {series: 'site_wireguard_up{peer="t",env="a"}', values: 0x70}
       - {series: 'site_wireguard_up{peer="t",env="b"}', values: 0x70}
@@ -107,6 +108,7 @@ tests:
     input_series:
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="public",env="a"}', values: 0x70}
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
       - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="a"}', values: 1x70}
       - {series: 'backup_copies{backup="d",place="nas",target_site="t",state="late",env="b"}', values: 1x70}
@@ -120,6 +122,7 @@ tests:
     input_series:
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x70}
       - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x70}
+      - {series: 'site_check_up{target_site="t",check="public",env="a"}', values: 0x70}
       - {series: 'site_check_up{target_site="t",check="backend",env="b"}', values: 1x70}
       - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="a"}', values: 0x70}
       - {series: 'backup_place_state{backup="d",place="nas",target_site="t",state="ok",env="b"}', values: 0x70}
@@ -140,3 +143,17 @@ tests:
       - eval_time: 12m
         expr: 'count by (env) (ALERTS{alertname=~"SiteNeedsAttention|SiteDependencyDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}, {labels: '{env="c"}', value: 1}]
+
+  - name: "SiteVpnDown: fires although the public check times out, if that has no result (a) or is of the exporter's own site (b)"
+    interval: 15s
+    input_series:
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="a"}', values: 1x20}
+      - {series: 'site_check_failure_info{target_site="t",check="public",reason="connect_timeout",env="b"}', values: 1x20}
+      - {series: 'site_wireguard_up{peer="s",env="a"}', values: 0x20}
+      - {series: 'site_wireguard_up{peer="s",env="b"}', values: 0x20}
+      - {series: 'site_check_up{target_site="t",check="public",env="b"}', values: 0x20}
+      - {series: 'site_observer_info{target_site="t",env="b"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (env) (ALERTS{alertname="SiteVpnDown",alertstate="firing"})'
+        exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
