@@ -151,11 +151,15 @@ const std::deque<Cause> kFailedRequests = [] {
 
 }  // namespace
 
-Found CauseOf(Reason reason, int http_status) {
-  Found found{&kFailedRequests.at(static_cast<std::size_t>(reason))};
+Found CauseOf(Reason reason) { return {&kFailedRequests.at(static_cast<std::size_t>(reason))}; }
+
+Found CauseOf(const CheckResult& result) {
+  const Reason reason = result.reason;
+  Found found = CauseOf(reason);
+  if (reason == Reason::kDependencyDown) found.wording = result.detail;
   const bool is_about_status = reason == Reason::kStatus || reason == Reason::kDenied || reason == Reason::kRedirect;
-  if (is_about_status && http_status > 0)
-    found.wording = std::string(found.cause->is) + " (" + std::to_string(http_status) + ")";
+  if (is_about_status && result.status > 0)
+    found.wording = std::string(found.cause->is) + " (" + std::to_string(result.status) + ")";
   return found;
 }
 

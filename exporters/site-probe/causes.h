@@ -5,7 +5,8 @@
 // The causes that the status page, ha_cause_info and the alerts report.
 
 // Why a request failed. It has the level of a check that does not page.
-Found CauseOf(Reason reason, int http_status = 0);
+Found CauseOf(Reason reason);
+Found CauseOf(const CheckResult& result);
 // The fault as which a result of CauseOfPath() counts, for a path that is down.
 const Cause& FaultOfPath(const Cause& why, bool others_serve);
 

@@ -48,6 +48,8 @@ struct CheckResult {
   std::string ended_at = {};     // The last URL, without its query. Empty unless a redirect has led to another page.
   double lost_ratio = 0;         // Of the counted echoes of a ping that passed.
   Duration allowance = {};       // What the distance of the server adds to the check's timeout.
+  // The path of a needed dependency that is reported as down. The verdict decides whether that fails the check.
+  std::string lacks = {};
 
   bool responded() const { return status > 0 || certificate; }  // The server responded, whatever that proves.
   bool passed() const { return reason == Reason::kPassed; }

@@ -33,10 +33,11 @@ bool IsHostName(const std::string& text) {
 CheckOptions ReadPublic(Fields fields, const CheckDefaults& defaults) {
   const std::string url = fields.Required("url");
   CheckOptions check{kPublicCheck, {}, defaults.public_interval, defaults.public_timeout};
-  const HttpCheck http = ReadHttpCheck(
+  HttpCheck http = ReadHttpCheck(
       fields, url.empty() ? "" : ReadCheckedUrl(fields, "url", url, "https://example.org/health/ready"), defaults);
   if (!http.host_header.empty())
     fields.Error("headers", "Host cannot be set here: write the public name in url, and the servers under sites");
+  http.needs = ReadJsonPaths(fields, "needs");
   check.what = http;
   check.allows_for_distance = !defaults.has_chosen_timeout;
   return check;

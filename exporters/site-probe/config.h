@@ -42,6 +42,7 @@ struct HttpCheck {
   std::vector<JsonExpectation> json;
   // Paths in a JSON response that each get their own series, such as /database. See IsHealthy().
   std::vector<std::string> dependencies;
+  std::vector<std::string> needs;    // Such paths for what the site cannot serve without. They get no series.
   std::string forbidden_text;        // The response must not contain this, unless it is empty.
   std::vector<std::string> headers;  // Additional request headers: "X-Monitor: yes".
   std::string user_agent;            // Empty for the default.

@@ -250,14 +250,20 @@ HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& de
     json.insert(json.begin(), preset->json.begin(), preset->json.end());
   }
   for (auto& text : json) http.json.push_back(ParseJson(text));
-  std::set<std::string> names;
-  for (auto& path : fields.Strings("dependencies")) {
-    if (!IsPath(path))
-      fields.Error("dependencies", "not the path of a value: '" + path + "' (like /database)");
-    else if (fields.Once(names, "dependencies", path))
-      http.dependencies.push_back(path);
-  }
+  http.dependencies = ReadJsonPaths(fields, "dependencies");
   return http;
+}
+
+std::vector<std::string> ReadJsonPaths(Fields& fields, std::string_view key) {
+  std::vector<std::string> paths;
+  std::set<std::string> names;
+  for (auto& path : fields.Strings(key)) {
+    if (!IsPath(path))
+      fields.Error(key, "not the path of a value: '" + path + "' (like /database)");
+    else if (fields.Once(names, key, path))
+      paths.push_back(path);
+  }
+  return paths;
 }
 
 int ReadIpVersion(Fields& fields, int or_else) {

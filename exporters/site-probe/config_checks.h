@@ -23,6 +23,7 @@ std::string ReadCheckedUrl(Fields& fields, std::string_view key, const std::stri
 bool HasPath(std::string_view url);
 // A site's check tests a server of that site. Another host, such as the public name, may be served by another site.
 void KeepChecksAtSite(std::vector<CheckOptions>& checks);
+std::vector<std::string> ReadJsonPaths(Fields& fields, std::string_view key);
 // Reads all keys of an HTTP check except its URL.
 HttpCheck ReadHttpCheck(Fields& fields, std::string url, const CheckDefaults& defaults);
 // Reads one check: its name, interval and timeout, and one of the keys url, tcp, ping and dns.

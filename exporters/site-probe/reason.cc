@@ -60,6 +60,8 @@ constexpr Row kRows[] = {
     {Reason::kTextForbidden, PollOutcome::kRefusingWork, "text_forbidden", "the response contains the forbidden text"},
     {Reason::kNotJson, PollOutcome::kRefusingWork, "not_json", "the response is not JSON"},
     {Reason::kJsonDiffers, PollOutcome::kRefusingWork, "json_differs", "a value in the response is not as expected"},
+    {Reason::kDependencyDown, PollOutcome::kRefusingWork, "dependency_down",
+     "reports that a dependency which it needs is down"},
     {Reason::kDependencyUnreported, PollOutcome::kRejectsExporter, "dependency_untold",
      "the response does not say whether a dependency is healthy"},
     {Reason::kGreetingWrong, PollOutcome::kRefusingWork, "greeting_wrong", "does not speak the expected protocol"},

@@ -46,6 +46,7 @@ enum class Reason {
   kTextForbidden,
   kNotJson,
   kJsonDiffers,
+  kDependencyDown,
   kDependencyUnreported,
   kGreetingWrong,
   kGreetingRefused,

@@ -142,5 +142,7 @@ HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body) {
     else if (read.unreported.empty())
       read.unreported = path;
   }
+  const auto is_down = [&](auto& path) { return IsHealthy(JsonAt(json->view(), path)) == false; };
+  if (const auto path = std::ranges::find_if(check.needs, is_down); path != check.needs.end()) read.lacks = *path;
   return read;
 }

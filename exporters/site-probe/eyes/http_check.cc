@@ -157,6 +157,7 @@ class HttpAttempt {
   std::string Request(const std::string& url, bool redirected, bool decodes) {
     result_.detail.clear();
     result_.dependencies.clear();
+    result_.lacks.clear();
     const auto call = MakeCall(url, redirected, decodes);
     if (!call.ok()) {
       result_.reason = Reason::kLocalError;

@@ -73,5 +73,6 @@ struct HealthBody {
   // Named by the last segment of the path, or else by the whole path.
   std::vector<std::pair<std::string, bool>> dependencies;
   std::string unreported;  // The first dependency whose state the response does not report.
+  std::string lacks;       // The first of the check's `needs` that is reported as unhealthy.
 };
 HealthBody ReadHealthBody(const HttpCheck& check, const std::string& body);

@@ -78,10 +78,13 @@ bool BeginsLikeJson(std::string_view body) {
   return text.starts_with('{') || text.starts_with('[');
 }
 
+bool ExpectsJson(const HttpCheck& check) { return !check.json.empty() || !check.dependencies.empty(); }
+
 void JudgeJson(const HttpCheck& check, const HttpReply& reply, CheckResult& result) {
   HealthBody health = ReadHealthBody(check, reply.body);
   result.dependencies = std::move(health.dependencies);  // A 503 response reports them, too.
-  if (!result.passed()) return;
+  result.lacks = std::move(health.lacks);
+  if (!result.passed() || !ExpectsJson(check)) return;
   if (!health.json) {
     result.reason = reply.truncated && BeginsLikeJson(reply.body) ? Reason::kLongBody : Reason::kNotJson;
   } else if (!health.differs.empty()) {
@@ -102,7 +105,7 @@ Reason JudgeText(const HttpCheck& check, const HttpReply& reply) {
   return reply.truncated && (!has_text || forbids) ? Reason::kLongBody : Reason::kPassed;
 }
 
-bool ReadsJson(const HttpCheck& check) { return !check.json.empty() || !check.dependencies.empty(); }
+bool ReadsJson(const HttpCheck& check) { return ExpectsJson(check) || !check.needs.empty(); }
 
 }  // namespace
 

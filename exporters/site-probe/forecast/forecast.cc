@@ -260,8 +260,9 @@ class SiteChecklist {
   // The public URL of an idle site may pass without the database or backend that users will need.
   void CheckOwnChecksPass(const SiteSnapshot& site) {
     for (auto& check : site.checks) {
+      const auto is_down = [](auto& dependency) { return !dependency.second; };
       const bool lacks_dependency =
-          check.fresh && std::ranges::any_of(check.last.value().dependencies, [](auto& each) { return !each.second; });
+          check.fresh && (!check.last.value().lacks.empty() || std::ranges::any_of(check.last->dependencies, is_down));
       const bool fails = !check.dependency_host.empty() && check.up.IsNo();
       if (!fails && !lacks_dependency) continue;
       return list_.Unknown("dependencies", "The check " + check.name + " of site " + site.name + " reports a failure.",

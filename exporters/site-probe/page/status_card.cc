@@ -48,8 +48,7 @@ std::string WhyDown(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   if (last && last->passed())
     why = name + " has responded again. The next polls show whether it has recovered.";
   else if (last)
-    why = "The request for " + snapshot.record + " fails at " + name + ": " +
-          std::string(CauseOf(last->reason, last->status).is()) + ".";
+    why = "The request for " + snapshot.record + " fails at " + name + ": " + std::string(CauseOf(*last).is()) + ".";
   if (MayNeedCaFile(last)) why += std::string(" ") + kConfigureCaFile;
   if (AllOtherChecksTimeOut(site) && !snapshot.anchors.isolated.IsYes())
     why += " None of its other checks gets a response either, which suggests a power or network failure there.";

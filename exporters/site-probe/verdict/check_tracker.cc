@@ -27,7 +27,7 @@ std::string FailingPartOf(const CheckResult& result) {
 }
 
 std::string CauseOfOutage(const CheckResult& result) {
-  const std::string cause(CauseOf(result.reason, result.status).is());
+  const std::string cause(CauseOf(result).is());
   return result.has_left_server ? cause + ", after a redirect to " + HostPortOf(result.ended_at) : cause;
 }
 
@@ -130,7 +130,7 @@ void CheckTracker::CountDowntime(const CheckLook& look, const Attempt& attempt) 
   if (!part.empty() || downtimes_.Has(kAnyPart))
     downtimes_.Add(kAnyPart, attempt.begin, attempt.end, part.empty() ? failed_ratio : 1);
   if (!part.empty()) last_failure_ = part;
-  if (failed) last_failure_ = CauseOf(look.result.reason, look.result.status).is();
+  if (failed) last_failure_ = CauseOf(look.result).is();
   if (is_ping_ && failed_ratio > 0) last_failure_ = "it loses packets";
 }
 
@@ -159,7 +159,7 @@ std::vector<Found> CheckTracker::Causes(Instant now) const {
   if (spoiled_) return {{&kOwnNetworkFails}};
   const CheckResult* last = last_.At(now);
   if (last == nullptr) return {};
-  if (!last->passed()) return {CauseOf(last->reason, last->status)};
+  if (!last->passed()) return {CauseOf(*last)};
   std::vector<Found> causes;
   for (auto& address : last->failing_addresses) causes.push_back({&kOtherAddressFails, address});
   return causes;

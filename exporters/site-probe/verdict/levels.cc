@@ -7,9 +7,15 @@
 
 namespace {
 
+bool LacksDependency(const SiteSnapshot& site) {
+  return std::ranges::count(site.causes, CauseOf(Reason::kDependencyDown).cause, &Found::cause) > 0;
+}
+
 const Cause& FaultOfSite(const SiteSnapshot& site, const SitesSnapshot& snapshot) {
   if (site.up.IsUnknown()) return kStateUnknown;
-  if (snapshot.SitesWith(false).size() == snapshot.sites.size()) return kAllSitesDown;
+  // A site that lacks a dependency may only await its promotion, so it does not share the fault of the others.
+  const bool all_are_down = snapshot.SitesWith(false).size() == snapshot.sites.size();
+  if (all_are_down && std::ranges::none_of(snapshot.sites, LacksDependency)) return kAllSitesDown;
   if (snapshot.ReceivesClients(site)) return kActiveSiteDown;
   return snapshot.FailedOverFrom(site.name) ? kFormerSiteDown : kStandbyNotReady;
 }

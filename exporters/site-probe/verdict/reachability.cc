@@ -108,7 +108,7 @@ std::optional<Found> Reachability::Explain(const SiteSnapshot& site, bool served
     if (discounted && outcome == PollOutcome::kLocalError) return Found{&kNoIpv6};
     if (discounted && last->reason == Reason::kRedirect) return Found{&kOnlyRedirects};
   }
-  return CauseOf(last->reason, last->status);
+  return CauseOf(*last);
 }
 
 JsonObject Reachability::Save() const {

@@ -29,9 +29,8 @@ void SiteTracker::Observe(const CheckLook& look, const Attempt& attempt, bool ne
   check.CountAttempt(look, attempt, now);
   if (look.check != kPublicCheck) return check.SetResult(look.result, attempt.end, network_worked, now);
 
-  if (!look.result.passed())
-    address_failures_.insert_or_assign(look.address, CauseOf(look.result.reason, look.result.status));
-  if (attempt.result == Result::kFail) last_failure_ = CauseOf(look.result.reason, look.result.status);
+  if (!look.result.passed()) address_failures_.insert_or_assign(look.address, CauseOf(look.result));
+  if (attempt.result == Result::kFail) last_failure_ = CauseOf(look.result);
   std::optional<Attempt> site_attempt;
   for (const Attempt& counted : streaks_[look.address].Filter(attempt, look.result.responded())) {
     site_attempt = addresses_.Observe(look.address, counted, look.result);

@@ -24,6 +24,13 @@ bool GotNoResponse(const SiteEvidence& evidence) {
   return OutcomeOf(path.http ? path.http->reason : path.dns.reason) == PollOutcome::kSilent;
 }
 
+// A health URL may respond with 200 while it reports that users cannot be served.
+void RequireDependencies(CheckResult& result) {
+  if (!result.passed() || result.lacks.empty()) return;
+  result.reason = Reason::kDependencyDown;
+  result.detail = "reports that its " + result.lacks.substr(1) + " is down";
+}
+
 SiteMode ModeOf(const SitesSnapshot& snapshot, const SiteList& sites, const Routing& routing) {
   using enum SiteMode;
   const std::size_t down = snapshot.SitesWith(false).size();
@@ -70,12 +77,16 @@ void Sites::Step(SiteEvidence evidence, const Now& now) {
   auto& observation = evidence.observation;
   if (auto* check = std::get_if<CheckLook>(&observation)) {
     clocks_.Correct(check->result, now);
+    if (!check->result.lacks.empty() && MustServe(check->site, now.at)) RequireDependencies(check->result);
     if (check->check == kPublicCheck)
       pending_.push_back(std::move(evidence));
     else
       Evaluate(evidence, *check, !anchors_.Isolated(), now);
   } else if (auto* path = std::get_if<PathLook>(&observation)) {
-    if (path->http) clocks_.Correct(*path->http, now);
+    if (path->http) {
+      clocks_.Correct(*path->http, now);
+      RequireDependencies(*path->http);
+    }
     // A private address in the public record is no resolver's own entry, and users outside cannot reach it.
     if (path->http && path->http->at_doubtful_address && RecordMovedTo(path->dns.addresses, now.at))
       path->http->reason = Reason::kDnsForeign;
@@ -190,6 +201,11 @@ bool Sites::RecordMovedTo(const std::vector<std::string>& addresses, Instant now
     if (server.role() != ResolverRole::kAuthoritative || !has_left_the_sites) return false;
     return std::ranges::find_first_of(addresses, server.Response(now)->addresses) != addresses.end();
   });
+}
+
+bool Sites::MustServe(const std::string& site, Instant now) const {
+  const bool is_preferred = !options_.sites.empty() && options_.sites.front().name == site;
+  return is_preferred || routing_.Votes(sites_, now).contains(site) || routing_.LeadsToSeveralSites(now);
 }
 
 bool Sites::ServedByProxy() const {

@@ -137,6 +137,9 @@ class Sites final : public ServiceVerdict {
   std::vector<const CheckTracker*> AllChecks() const;
   // Whether an authoritative name server has changed from a site to one of these addresses, which belong to none.
   bool RecordMovedTo(const std::vector<std::string>& addresses, Instant now) const;
+  // Whether DNS sends users to the site, or will as soon as it responds. A standby lacks its database until a
+  // promotion.
+  bool MustServe(const std::string& site, Instant now) const;
   bool ServedByProxy() const;
   WireguardSnapshot TunnelSnapshot(const Now& now) const;
   std::vector<const Service*> Services() const override;

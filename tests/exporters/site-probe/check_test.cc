@@ -91,6 +91,21 @@ TEST(HttpCheck, ReadsDependenciesAlsoFromAnErrorResponse) {
               testing::ElementsAre(testing::Pair("database", true), testing::Pair("redis", false)));
 }
 
+TEST(HttpCheck, NamesANeededDependencyOnlyIfItIsReportedAsDown) {
+  const auto lacks = [](const std::string& body) {
+    Peer peer(Responds(HttpResponse(200, body)));
+    HttpCheck check = CheckAt(peer);
+    check.needs = {"/database", "/redis"};
+    const CheckResult result = Ask(check);
+    EXPECT_TRUE(result.passed()) << body;
+    return result.lacks;
+  };
+  EXPECT_EQ(lacks(R"({"database":false,"redis":true})"), "/database");
+  EXPECT_EQ(lacks(R"({"database":"ok","redis":"error: timeout"})"), "/redis");
+  EXPECT_EQ(lacks(R"({"database":true,"ollama":false})"), "");
+  EXPECT_EQ(lacks("ok"), "");
+}
+
 // Some servers and plugins send these values, although they are no encodings.
 TEST(HttpCheck, IgnoresAnUnknownContentEncoding) {
   auto expects = [](HttpCheck c) {

@@ -86,7 +86,7 @@ TEST(OwnRedirects, OfAPathLeadToNoOtherNameThanWww) {
         "http://www.shop.example/", "http://shop.example/", "https://me@www.shop.example/",
         "https://www.shop.example@other.example/", "ftp://shop.example/"})
     EXPECT_FALSE(follows("https://shop.example/", to)) << to;
-  EXPECT_THAT(std::string(CauseOf(Reason::kRedirect, 301).is()), HasSubstr("follow_other_hosts"));
+  EXPECT_THAT(std::string(CauseOf(Reason::kRedirect).is()), HasSubstr("follow_other_hosts"));
 }
 
 TEST(OwnRedirects, TakeNoCredentialsToWwwOrAnotherPort) {
