@@ -1,6 +1,7 @@
 """The Compose files of the user's project, and whether a plain `docker compose` in its folder is what has started it."""
 import pathlib
 import re
+import shlex
 from typing import Any
 
 from env import Env, Refusal
@@ -12,6 +13,8 @@ MARK = "# packaging/compose/prepare of the Sentinel exporters wrote this file, a
 BASE_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 AUTOMATIC_NAMES = ["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"]
 LISTED_NAME = "compose.sentinel.yml"
+# Compose refuses a listed file that is missing, so the user creates ours with this text.
+PLACEHOLDER = "services: {}"
 LABEL = "com.docker.compose."
 
 Json = dict[str, Any]
@@ -22,7 +25,8 @@ def file_of(env: Env, name: str) -> pathlib.Path:
 
 
 def is_ours(path: pathlib.Path) -> bool:
-    return path.is_file() and path.read_text(errors="replace").startswith(MARK)
+    text = path.read_text(errors="replace") if path.is_file() else ""
+    return text.startswith(MARK) or (path.name, text.strip()) == (LISTED_NAME, PLACEHOLDER)
 
 
 def _listed_files(env: Env) -> list[str]:
@@ -66,6 +70,15 @@ def how_to_load(env: Env) -> str:
             f"{env['PROJECT_DIRECTORY']}/.env:\n    COMPOSE_FILE={':'.join([*_users_files(env), name])}")
 
 
+def _how_to_list(env: Env, files: list[str]) -> str:
+    """The list includes our override, so that the user edits it only once."""
+    folder, name, first_step = env["PROJECT_DIRECTORY"], override_name(env), ""
+    if not file_of(env, name).exists():
+        name = LISTED_NAME
+        first_step = f"Create the file for the override:\n    echo '{PLACEHOLDER}' >>{shlex.quote(f'{folder}/{name}')}\n"
+    return f"{first_step}Write this line into {folder}/.env:\n    COMPOSE_FILE={':'.join([*files, name])}"
+
+
 def label(container: Json, name: str) -> str:
     return str((container["Config"]["Labels"] or {}).get(LABEL + name, ""))
 
@@ -84,8 +97,7 @@ def own_containers(env: Env, project: Json, running: list[Json]) -> list[Json]:
     for container in containers:
         files = [name for name in label(container, "project.config_files").split(",") if name and not is_ours(file_of(env, name))]
         if any(file_of(env, name).exists() and file_of(env, name) not in loaded for name in files):
-            raise refusal(f"{label(container, 'service')} was started with -f. From now on leave that out, and write this line "
-                          f"into {settings}:\n    COMPOSE_FILE={':'.join(files)}")
+            raise refusal(f"{label(container, 'service')} was started with -f. From now on leave that out. {_how_to_list(env, files)}")
         for name in filter(None, label(container, "project.environment_file").split(",")):
             if file_of(env, name).is_file() and not _is_part_of(file_of(env, name), file_of(env, ".env")):
                 raise refusal(f"{label(container, 'service')} was started with --env-file. From now on leave that out, and put "
