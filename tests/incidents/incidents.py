@@ -60,7 +60,8 @@ EXPECTED = {
     "site-and-standby": [SITE_DOWN, Page("PostgresNoFailoverCandidate", "no standby on site on-premise can be promoted")],
     "site-and-redis": [SITE_DOWN],
     "site-back": [SITE_DOWN],
-    "site-back-unready": [SITE_DOWN],
+    # The provider sends the users back to the site before it can serve them, which is a second outage.
+    "site-back-unready": [SITE_DOWN, Page("SiteUnreachable", "Users are sent to on-premise")],
     "site-twice": [SITE_DOWN, SITE_DOWN._replace(fault=480)],
     "both-sites-one-back": [Page("SitesDown", "No site serves the public name", 15)],
     "second-site-lost": [SITE_DOWN, Page("SitesDown", "No site serves the public name", 15, 240)],
