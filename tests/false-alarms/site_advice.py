@@ -1,36 +1,29 @@
 """A lost site, and the faults that look like one from the other site. The operator promotes whenever the product says so."""
 import html
-import pathlib
 import re
 import time
 from typing import Callable
 
 from obedient import RiskyStep
-from rig import ROOT
 from rig.client import INTERVAL_SECONDS
 from rig.exporter import Exporter
 from rig.machines import Machine
 from rig.postgres import sql
+from rig.site_procedure import commands_of_step
 from rig.sites import RECORD
 from rig.two_sites import PUBLIC_ADDRESSES, TwoSites
 from rig.waiting import until
 from scene import Scene, setup
 
-PROCEDURE = pathlib.Path(ROOT, "alerts/runbooks/procedures/site-lost.md").read_text()
 PROMOTION = "PostgresPromoteByHand"
 # The words with which a text makes a promotion depend on the state of the old leader.
 FIRST_CHECK = r"once the old leader is off|that its leader is off|confirm"
 
 
-def commands_of_step(number: int, **values: str) -> list[str]:
-    """Returns the procedure's commands for Patroni, with the values in place of its words in capitals."""
-    step = re.search(rf"(?ms)^{number}\. .*?(?=^\d+\. |^## )", PROCEDURE)[0].replace("\\\n", "")
-    commands = re.findall(r"(?m)^ +(patronictl .*)", step.replace("/etc/patroni/config.yml", "patroni.yml"))
-    return [re.sub(r"\b[A-Z][A-Z-]+\b", lambda word: values[word[0].replace("-", "_")], command) for command in commands]
-
-
-def run(machine: Machine, command: str) -> None:
-    machine.run("sh", "-c", command)
+def type_step(machine: Machine, number: int, containing: str, **values: str) -> str:
+    """The rig runs each command as postgres, in the machine's directory."""
+    script = "\n".join(commands_of_step(number, containing, CONFIG="patroni.yml", **values))
+    return machine.run("sh", "-ec", script.replace("sudo -u postgres ", "").replace("/srv/", ""))
 
 
 def watch(scene: Scene, has_site_probe: bool = True, has_own_checks: bool = True) -> TwoSites:
@@ -43,7 +36,7 @@ def watch(scene: Scene, has_site_probe: bool = True, has_own_checks: bool = True
         until("Prometheus knows that both sites are up", lambda: scene.prometheus.query('sum(ha_service_up{service="site"}) == 3'))
 
     def promote(_: re.Match[str]) -> float:
-        run(sites.cloud, commands_of_step(3)[0])
+        type_step(sites.cloud, 3, "patronictl")
         return INTERVAL_SECONDS  # The link worked until the site failed, so at most one write was under way.
 
     def is_safe(found: re.Match[str]) -> bool:
@@ -133,23 +126,40 @@ def position(machine: Machine) -> str:
     return sql(machine.address, "select pg_last_wal_replay_lsn() where pg_is_in_recovery()")[0][0]
 
 
-@setup(seconds=20, follows="promote", up=1, may_page=f"SiteDown {PROMOTION} PostgresNoLeader PostgresDataLost")
-def site_advice_site_lost_and_back(scene: Scene) -> None:
-    """The leader's site loses power. The operator promotes the other one, and follows the procedure to its end."""
+def lose_site_and_fail_back(scene: Scene, copies: bool) -> None:
     sites = lose_site(scene)
     home, cloud = sites.home, sites.cloud
     await_service_page(scene, lambda card: "Site cloud serves the users" in card and "stopped" in card)
 
     del home.services["patroni"]  # Step 5.
+    application = home.services.pop("haproxy")
     home.boot()
-    keep_wal, follow = commands_of_step(7, CLOUD_MEMBER=cloud.address)
-    run(cloud, keep_wal)
-    until("the returned site's etcd takes the change", lambda: run(home, follow) or True, 60)
+    words = {"CLOUD_MEMBER": cloud.address, "CLOUD_PORT": "5432", "DATA": "data", "REPLICATOR": "postgres"}
+    if copies:
+        assert "saved in" in type_step(home, 6, "pgrep", **words)
+    type_step(cloud, 7, "slots.onprem")
+    until("the returned site's etcd takes the change", lambda: type_step(home, 7, "standby_cluster", **words), 60)
+    if copies:
+        type_step(home, 8, "sudo", BIN=sites.clusters["on-premise"].programs, SETTINGS="data", **words)
     sites.clusters["on-premise"].start_patroni(home)
     until("the old leader follows the new one", lambda: sites.streams(home))
 
-    run(cloud, commands_of_step(10, HAPROXY=home.address)[0])
+    home.services["haproxy"] = application
+    home.start("haproxy")
+    type_step(cloud, 10, "patronictl", HOST=home.address, PORT="5432", SLOT="cloud")
     until("both sites are standbys with the same position", lambda: position(home) == position(cloud))
-    run(home, commands_of_step(12)[0])
+    type_step(home, 12, "patronictl")
     sites.zone.point(RECORD, PUBLIC_ADDRESSES["on-premise"])
     until("the first site leads again", lambda: scene.client.is_steady(10) and sites.streams(cloud))
+
+
+@setup(seconds=20, follows="promote", up=1, may_page=f"SiteDown {PROMOTION} PostgresNoLeader PostgresDataLost")
+def site_advice_site_lost_and_back(scene: Scene) -> None:
+    """The leader's site loses power. The operator promotes the other one, and follows the procedure to its end."""
+    lose_site_and_fail_back(scene, copies=True)
+
+
+@setup(seconds=20, follows="promote", up=1, may_page=f"SiteDown {PROMOTION} PostgresNoLeader PostgresDataLost")
+def site_advice_site_lost_and_rewound(scene: Scene) -> None:
+    """The same, with the procedure's way for a large database."""
+    lose_site_and_fail_back(scene, copies=False)
