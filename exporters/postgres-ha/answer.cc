@@ -21,6 +21,21 @@ bool IsOurLimit(const std::string& message) {
   return Says(message, {"InitializeSessionUserId", "CheckMyDatabase", "for role", "for database"});
 }
 
+// Poolers and proxies have no SQLSTATE of their own for a rejected user, database, certificate or option.
+bool ProxyRejectsIdentity(const std::string& message) {
+  if (Says(message, {"dfmgr.c"})) return false;  // The server cannot load a library, which may have any name.
+  return Says(AsciiLower(ServerWords(OneLine(message))),
+              {"auth", "password", "user ", "user:", "role ", "login rejected", "not allowed", "no such", "not found",
+               "ssl", "tls", "certificate", "unsupported", "parameter", "config error"});
+}
+
+// The database is closed, full or half dropped, or its directory is gone.
+bool ConcernsOneDatabase(const std::string& state, const std::string& message) {
+  if (state == "53300") return Says(message, {"CheckMyDatabase", "for database"});
+  if (state == "3D000") return Says(message, {"base/", "pg_tblspc/"});
+  return state == "55000" || Says(message, {"is disabled", "does not allow connections"});
+}
+
 // PgBouncer has one SQLSTATE for nearly all it has to say, and repeats what the server told it.
 Answer FromPooler(const std::string& message) {
   if (Says(message, {"password authentication failed", "pg_hba.conf", "does not exist"}))
@@ -30,22 +45,24 @@ Answer FromPooler(const std::string& message) {
   if (Says(message, {"connect to server", "connect failed", "server login", "server conn",
                      "timeout", "the database system is"}))
     return Answer::kUnreachable;
-  return Answer::kDenied;
+  return ProxyRejectsIdentity(message) ? Answer::kDenied : Answer::kFailing;
 }
 
-Answer FromSqlState(const std::string& state, const std::string& message) {
+Answer FromSqlState(const std::string& state, const std::string& message, std::string_view database) {
   // Shutting down and crashed as seen by who is about to log in.
   if (state == "57P03" || state == "57P01" || state == "57P02") return Answer::kStarting;
+  if (state.starts_with("28")) return Answer::kDenied;
+  if (ConcernsOneDatabase(state, message)) {
+    // Most users connect to `postgres` only because it is always there.
+    if (!database.empty() && database != "postgres") return Answer::kFailing;
+    if (state != "53300") return Answer::kDenied;
+  }
   if (state == "53300") return IsOurLimit(message) ? Answer::kLimited : Answer::kFull;
-  if (state.starts_with("28") || state == "3D000") return Answer::kDenied;
   if (state.starts_with("08")) return FromPooler(message);
-  // After a restart with a full disk every new session has to write this file, and dies of it. Other
-  // internal errors may be about us: Pgpool-II calls a wrong password one.
-  if (state == "XX000" && Says(message, {"could not write init file"})) return Answer::kFailing;
-  // Damaged catalogs, and files that the server itself may not open, end the login of every role.
-  if (state == "XX001" || state == "XX002" || state == "F0000") return Answer::kFailing;
-  if (state == "42501" && Says(message, {"could not open", "could not access"})) return Answer::kFailing;
-  return StatementFailure(state);
+  const bool rejects_setting = Says(message, {"parameter \"", "guc.c", "command-line"}) || state == "0A000";
+  if (state == "3D000" || rejects_setting || (state == "XX000" && ProxyRejectsIdentity(message))) return Answer::kDenied;
+  const Answer answer = StatementFailure(state);
+  return answer == Answer::kBroken || IsDeniedItsFiles(message) ? Answer::kFailing : answer;
 }
 
 // What libpq says when it lost the server or never had it; the rest of it is the text of an errno.
@@ -163,9 +180,9 @@ Answer FailedAs(const absl::Status& status) {
   }
 }
 
-Answer ConnectFailure(const std::string& message) {
+Answer ConnectFailure(const std::string& message, std::string_view database) {
   std::string state = SqlState(message);
-  if (!state.empty()) return FromSqlState(state, message);
+  if (!state.empty()) return FromSqlState(state, message, database);
   // A postmaster that cannot make a process for a session says so without an SQLSTATE.
   if (Says(message, {"could not fork", "sent an error response"})) return Answer::kFailing;
   for (int error : {EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL})
@@ -179,6 +196,11 @@ Answer ConnectFailure(const std::string& message) {
   // A socket that is not there; of a certificate's file libpq says the same.
   if (Says(message, {"on socket"}) && Says(message, {std::strerror(ENOENT)})) return Answer::kRefused;
   return message.empty() || IsLost(message) ? Answer::kUnreachable : Answer::kDenied;
+}
+
+bool IsDeniedItsFiles(const std::string& message) {
+  // The paths are the same in every language.
+  return Says(message, {std::strerror(EACCES), std::strerror(EPERM), std::strerror(EROFS), "global/", "base/"});
 }
 
 bool IsStartingUp(const std::string& message) {

@@ -19,7 +19,7 @@ enum class Answer {
   kBroken,       // an answer that we do not understand
   kLocalError,         // no descriptors, no memory, no usable address: it says nothing about the server
   kLimited,      // 53300, too: our role or database has no connection left; "full" on the page
-  kFailing,      // it has no disk or memory for what it is asked; "broken" on the page
+  kFailing,      // an error that any client would get; "broken" on the page
   kNoWay,        // no such name, or no route to its host: we did not get there; "unreachable" on the page
   kNoNetwork,    // this machine has no network at all, or none that leads there; "unreachable", too
   kNoHandshake,  // not even TCP was answered in time: its machine is gone, or the way is closed; "timeout" on the page
@@ -48,8 +48,12 @@ std::string ServerWords(std::string message);
 std::string SqlState(const std::string& message);
 
 // Classifies the verbose message of a connection that failed: by SQLSTATE, else by the words of libpq
-// for a server that is not there. Whatever else libpq says is about our own settings.
-Answer ConnectFailure(const std::string& message);
+// for a server that is not there. Whatever else libpq says is about our own settings. An error of the server affects
+// every client, unless it depends on the login's identity, or concerns only a `database` that the user did not name.
+Answer ConnectFailure(const std::string& message, std::string_view database = "");
+
+// Whether the server may not access one of its own files. That has the same SQLSTATE as a missing privilege.
+bool IsDeniedItsFiles(const std::string& message);
 
 // Whether a server that answered kStarting says that it is on its way up. Only English messages tell.
 bool IsStartingUp(const std::string& message);

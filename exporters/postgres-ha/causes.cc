@@ -185,12 +185,6 @@ const Cause kCanReplaceLeader{"nobody_takes_over",
 const Cause kNoStandbyLeft{"nobody_takes_over",   "no standby is ready to replace the leader",
                            "Follow the runbook.", "",
                            FaultLevel::kOutage,   "PostgresNoLeader"};
-const Cause kOnlyServer{"nobody_takes_over",
-                        "no other server is configured",
-                        "Check on its machine whether PostgreSQL runs, and read its log.",
-                        "",
-                        FaultLevel::kOutage,
-                        "PostgresNoLeader"};
 const Cause kRunsAsStandby{"no_leader",
                            "runs as a standby, so it accepts no writes",
                            "Read in its log why it is in recovery. If another server has replaced it, follow the "
@@ -654,8 +648,8 @@ const Cause kPollFull{"full",
                       FaultLevel::kDefect,
                       "PostgresStandbyMissing"};
 const Cause kPollFailing{"failing",
-                         "cannot start a session: it lacks disk space or memory, or its files are damaged",
-                         "Read its log. Free memory or disk space there, but delete nothing in the data directory.",
+                         "refuses sessions with an error of its own",
+                         "Act on that error, and read its log. Delete nothing in the data directory.",
                          "",
                          FaultLevel::kDefect,
                          "PostgresStandbyMissing"};

@@ -41,7 +41,7 @@ extern const Cause kDemoted;
 extern const Cause kManagerCanPromote, kManagerOverdue;
 
 // What remains to be done without a failover manager, and for a single server.
-extern const Cause kCanReplaceLeader, kNoStandbyLeft, kOnlyServer, kRunsAsStandby;
+extern const Cause kCanReplaceLeader, kNoStandbyLeft, kRunsAsStandby;
 
 // Members with another system identifier.
 extern const Cause kForeign, kAmbiguousIdentity;

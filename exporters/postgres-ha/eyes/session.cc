@@ -254,7 +254,7 @@ absl::StatusOr<Session::Responses> Session::SeeRoleAnd(const std::vector<std::ve
 absl::StatusOr<Session::Responses> Session::Conclude(absl::StatusOr<Responses> answers, SqlLook& look) {
   look.answer = connection_.answer();
   if (!answers.ok() && look.answer == Answer::kAnswered) {
-    look.answer = FailedAs(answers.status());
+    look.answer = IsDeniedItsFiles(std::string(answers.status().message())) ? Answer::kFailing : FailedAs(answers.status());
     // Once may be a moment's conflict; then it would log the same error with every look.
     bool again = std::exchange(refusal_, answers.status()) == answers.status();
     if (IsRefusal(MetBy(look.answer)) && again && Clock::now() >= not_before_)

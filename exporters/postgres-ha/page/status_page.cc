@@ -160,6 +160,8 @@ ReportCard DownCard(const ClusterSnapshot& cluster, const std::vector<Found>& ca
   ReportCard card = CardOf(TitleOf(cluster), false, lead, causes, "PostgresNoLeader");
   if (std::ranges::any_of(causes, [](auto& found) { return found.cause->name == cause::kManualOnly.name; }))
     card.runbook = cause::kManualOnly.alert;
+  if (cluster.IsSingleServer() && std::ranges::all_of(causes, [](auto& found) { return found.cause->do_now.empty(); }))
+    card.rows.emplace_back("Do now", "Check on its machine whether PostgreSQL runs, and read its log.");
   auto reads = cluster.routes.services.find(RouteKind::kReadOnly);
   if (reads != cluster.routes.services.end() && reads->second.Summary(cluster.now).up == true)
     card.rows.emplace_back("Still available", "Reads, through the read port.");

@@ -83,7 +83,7 @@ Causes OfManualFailover(const ClusterSnapshot& cluster) {
 Causes OfOnlyServer(const ClusterSnapshot& cluster) {
   for (auto& m : cluster.members)
     if (m.RespondsAsStandby()) return {{&cause::kRunsAsStandby, m.label}};
-  return {{&cause::kOnlyServer}};
+  return {};
 }
 
 // States which member will be promoted, or could be promoted manually.
@@ -203,7 +203,7 @@ Causes OfMissingLeader(const ClusterSnapshot& cluster) {
   if (outlook.empty() && cluster.IsSingleServer()) outlook = OfOnlyServer(cluster);
   if (outlook.empty()) {
     if (causes.empty()) causes.push_back({&cause::kNoLeader});
-    outlook = OfPendingFailover(cluster);
+    if (!cluster.IsSingleServer()) outlook = OfPendingFailover(cluster);
   }
   Append(causes, outlook);
   Append(causes, OfFailedPolls(cluster, PollFailure::kRejectsExporter));
@@ -346,9 +346,13 @@ void OutageExplanation::Clear() {
   advised_.clear();
 }
 
-void OutageExplanation::Update(std::vector<Diagnosis> causes) {
+void OutageExplanation::Update(std::vector<Diagnosis> causes, bool is_single_server) {
   auto advice = std::find_if(causes.begin(), causes.end(), [](auto& found) { return !found.cause->do_now.empty(); });
-  if (advice == causes.end() || !advised_.insert(advice->cause).second) return;
+  const bool has_new_advice = advice != causes.end() && advised_.insert(advice->cause).second;
+  // A single server has no failover whose advice is still to come.
+  const bool is_first =
+      is_single_server && causes_.empty() && !causes.empty() && causes.at(0).cause != &cause::kWritesResume;
+  if (!has_new_advice && !is_first) return;
   causes_ = std::move(causes);
   ++revision_;
 }

@@ -46,7 +46,7 @@ ExpectedLoss LossIfPromoted(const ClusterSnapshot& cluster, const MemberSnapshot
 class OutageExplanation {
  public:
   void Clear();
-  void Update(std::vector<Diagnosis> causes);
+  void Update(std::vector<Diagnosis> causes, bool is_single_server);
   const std::vector<Diagnosis>& causes() const { return causes_; }
   int revision() const { return revision_; }
 

@@ -88,7 +88,8 @@ Causes OfStandby(const ClusterSnapshot& cluster, const MemberSnapshot& m) {
     if (const Answer answer = m.canary.failure->answer; IsTimeout(answer))
       causes.push_back({&cause::kStandbyHangs, m.label});
     else
-      causes.push_back({cause::Of(answer), m.label, "", &cause::kStandbyRefuses});
+      causes.push_back({cause::Of(answer), m.label, answer == Answer::kFailing ? m.canary.failure->error : "",
+                        &cause::kStandbyRefuses});
   }
   return causes;
 }

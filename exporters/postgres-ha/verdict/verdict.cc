@@ -283,7 +283,7 @@ void DataSet::ExplainOutage(Instant end, const Now& now) {
     failover_ruled_out_since_.reset();
   else if (!failover_ruled_out_since_)
     failover_ruled_out_since_ = end;
-  outage_.Update(CausesOf(cluster));
+  outage_.Update(CausesOf(cluster), cluster.IsSingleServer());
   if (outage_.causes().empty()) return;
   const Diagnosis& first = outage_.causes().front();
   availability_.service().Explain(now.Unix(end), (first.who.empty() ? "" : first.who + ": ") + std::string(first.cause->is));

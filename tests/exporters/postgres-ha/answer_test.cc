@@ -52,7 +52,19 @@ INSTANTIATE_TEST_SUITE_P(
              "08P01", Answer::kUnreachable},
         Case{SERVER "FATAL:  08P01: no more connections allowed (max_client_conn)", "08P01",
              Answer::kFull},
-        Case{SERVER "FATAL:  XX000: what is this", "XX000", Answer::kBroken},
+        Case{SERVER "FATAL:  XX000: what is this", "XX000", Answer::kFailing},
+        Case{SERVER "FATAL:  XX000: md5 authentication failed", "XX000", Answer::kDenied},
+        Case{SERVER "FATAL:  XX000: Tenant or user not found", "XX000", Answer::kDenied},
+        Case{SERVER "FATAL:  08P01: SASL authentication failed", "08P01", Answer::kDenied},
+        Case{SERVER "FATAL:  08P01: SSL required", "08P01", Answer::kDenied},
+        Case{SERVER "FATAL:  08P01: pooler is shutting down", "08P01", Answer::kFailing},
+        Case{SERVER "FATAL:  42501: permission denied for database \"shop\"", "42501", Answer::kDenied},
+        Case{SERVER "FATAL:  42501: could not stat file \"x\": Permission denied", "42501", Answer::kFailing},
+        Case{SERVER "FATAL:  42501: konnte Datei global/1262 nicht lesen: Keine Berechtigung", "42501", Answer::kFailing},
+        Case{SERVER "FATAL:  42704: unrecognized configuration parameter \"jit\"", "42704", Answer::kDenied},
+        Case{SERVER "FATAL:  22023: database locale is incompatible with operating system", "22023", Answer::kFailing},
+        Case{SERVER "FATAL:  XX000: could not load library \"auth_delay.so\": libssl.so.3\nLOCATION:  internal_load_library, dfmgr.c:248",
+             "XX000", Answer::kFailing},
         Case{SERVER "FATAL:  XX000: could not write init file", "XX000", Answer::kFailing},
         Case{SERVER "Connection refused\n\tIs the server running on that host?", "",
              Answer::kRefused},
@@ -84,6 +96,18 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"could not create socket: Too many open files", "", Answer::kLocalError},
         Case{SERVER "server closed the connection unexpectedly", "", Answer::kUnreachable},
         Case{"", "", Answer::kUnreachable}));
+
+TEST(Answer, AFaultOfOneDatabaseIsTheServersIfTheUserNamedIt) {
+  for (auto* message : {SERVER "FATAL:  55000: database \"x\" is not currently accepting connections",
+                        SERVER "FATAL:  3D000: database \"x\" does not exist\nDETAIL:  The database subdirectory \"base/5\" is missing.",
+                        SERVER "FATAL:  53300: too many connections for database \"x\"",
+                        SERVER "FATAL:  08P01: database \"x\" is disabled"}) {
+    EXPECT_EQ(ConnectFailure(message, "shop"), Answer::kFailing) << message;
+    EXPECT_EQ(MetBy(ConnectFailure(message, "postgres")), PollOutcome::kRejectsExporter) << message;
+  }
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  3D000: database \"shpo\" does not exist", "shpo"), Answer::kDenied);
+  EXPECT_EQ(ConnectFailure(SERVER "FATAL:  53300: too many connections for role \"x\"", "shop"), Answer::kLimited);
+}
 
 // What refuses us is unknown, what refuses the work is down: nothing else decides it.
 TEST(Answer, SaysWhatWasMet) {
