@@ -37,7 +37,7 @@ ReportCell DowntimeCell(const Forecast& forecast, const Now& now) {
 
 ReportCell DataLossCell(const Forecast& forecast) {
   if (forecast.after != After::kTakesOver && forecast.after != After::kByHand) return {""};
-  return {forecast.lost_seconds ? RoundedInWords(*forecast.lost_seconds) : "unknown"};
+  return {forecast.lost_seconds ? RoundedUpInWords(*forecast.lost_seconds) : "unknown"};
 }
 
 std::string ChecklistHtml(const Forecast& forecast) {

@@ -331,6 +331,8 @@ std::vector<CombinedForecast> CombineForecasts(const std::vector<Reporter>& repo
     }
     // The figures of the services that recover by themselves would understate the impact.
     if (combined.worst > After::kTakesOver) combined.seconds = combined.lost_seconds = std::nullopt;
+    if (std::ranges::any_of(forecasts, [](auto* forecast) { return !forecast->lost_seconds; }))
+      combined.lost_seconds.reset();
     all.push_back(std::move(combined));
   }
   const auto rank = [](const CombinedForecast& combined) {
@@ -354,7 +356,7 @@ std::string ImpactsHtml(const std::vector<std::string>& impacts) {
 HtmlItem CombinedForecastRow(const CombinedForecast& combined) {
   const bool bad = combined.worst > After::kTakesOver;
   const auto figure = [](std::optional<double> seconds, const std::string& column) {
-    return CellHtml({seconds > 0 ? RoundedInWords(*seconds) : ""}, column, 1);
+    return CellHtml({seconds > 0 ? RoundedUpInWords(*seconds) : ""}, column, 1);
   };
   const std::string extent = combined.by == "part" ? "" : " " + Tag("small", "the whole " + combined.by);
   return {"<tr><th scope=row>" + TextHtml(combined.gone) + extent + (bad ? "</th><td class=bad>" : "</th><td>") +

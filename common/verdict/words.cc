@@ -24,6 +24,9 @@ std::string Between(double low_seconds, double high_seconds) {
   return low == high ? "" : " (" + low + " to " + high + ")";
 }
 
+// From two minutes on, InWords() drops the smallest unit.
+std::string UpperBoundInWords(double seconds) { return seconds < 2 * kMinute ? InWords(seconds) : RoundedUpInWords(seconds); }
+
 }  // namespace
 
 std::string InWords(double seconds) {
@@ -77,11 +80,13 @@ std::string InWords(const Loss& lost) {
   // A lower bound that would be printed as 0.00 s proves no loss.
   if (!lost.high_seconds && lost.low_seconds.value_or(0) < 0.005 && bytes.empty())
     return "no data loss was observed, but the last writes could not be checked";
-  if (!lost.seconds || !lost.high_seconds)
+  if (!lost.high_seconds)
     return "at least " + InWords(lost.low_seconds.value_or(0)) + " of writes was lost" + bytes;
   if (lost.low_seconds.value_or(0) == 0)
     return "data loss: between 0 and " +
-           (*lost.high_seconds > 0 ? InWords(*lost.high_seconds) + " of writes" : BytesInWords(*lost.bytes));
+           (*lost.high_seconds > 0 ? UpperBoundInWords(*lost.high_seconds) + " of writes" : BytesInWords(*lost.bytes));
+  if (!lost.seconds)
+    return "data loss: between " + InWords(*lost.low_seconds) + " and " + UpperBoundInWords(*lost.high_seconds) + " of writes";
   return InWords(*lost.seconds) + " of writes was lost" +
          Between(lost.low_seconds.value_or(0), *lost.high_seconds) + bytes;
 }

@@ -30,6 +30,12 @@ TEST(Report, ServicesWhoseNamesDifferInADigitHaveTheirOwnEvents) {
             std::vector<std::string>{"redis-2: no master"});
 }
 
+TEST(Report, CostsAreRoundedUp) {
+  const std::pair<double, const char*> costs[] = {{0, "0 s"},      {0.4, "1 s"},         {59.9, "1 min"},
+                                                  {845, "15 min"}, {11101, "3 h 6 min"}, {86401, "1 d 1 h"}};
+  for (auto& [seconds, text] : costs) EXPECT_EQ(RoundedUpInWords(seconds), text);
+}
+
 TEST(Report, AgesAreRounded) {
   const std::pair<double, const char*> ages[] = {
       {0.4, "0 s"}, {59.9, "59 s"}, {71.3, "1 min 11 s"}, {845, "14 min"}, {11100, "3 h 5 min"}};

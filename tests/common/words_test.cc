@@ -39,6 +39,8 @@ TEST(Words, TellWhatWasLost) {
   EXPECT_EQ(InWords(Loss{0, 0, 0, 56}), "data loss: between 0 and 56 B");
   EXPECT_EQ(InWords(Loss{0, 0, 0.23, 0}), "data loss: between 0 and 0.23 s of writes");
   EXPECT_EQ(InWords(Loss{0.46, 0, 0.93, 12}), "data loss: between 0 and 0.93 s of writes");
+  EXPECT_EQ(InWords(Loss{{}, 0, 190.2}), "data loss: between 0 and 3 min 11 s of writes");
+  EXPECT_EQ(InWords(Loss{{}, 2, 659}), "data loss: between 2.00 s and 11 min of writes");
   EXPECT_EQ(InWords(Loss{3, 1.76, {}, {}}), "at least 1.76 s of writes was lost");
   for (const Loss& unproven : {Loss{{}, 0, {}}, Loss{0, 0, {}}, Loss{{}, 0.001, {}, {}, 200}})
     EXPECT_EQ(InWords(unproven), "no data loss was observed, but the last writes could not be checked");

@@ -94,7 +94,7 @@ std::string InWords(const std::vector<Found>& causes) {
 
 std::string InWords(const ExpectedLoss& loss, const Now& now) {
   if (loss.at_most_seconds == 0) return "nothing would be lost";
-  if (loss.at_most_seconds) return "up to " + RoundedInWords(*loss.at_most_seconds) + " of writes would be lost";
+  if (loss.at_most_seconds) return "up to " + RoundedUpInWords(*loss.at_most_seconds) + " of writes would be lost";
   if (loss.complete_until)
     return "it had everything that the leader had written by " + ClockText(now.Unix(*loss.complete_until), now);
   return "it is unknown what would be lost";

@@ -235,9 +235,7 @@ std::string NoCandidateRunbook(const ClusterSnapshot& cluster) {
 SurvivalCard NextCardWhileUp(const ClusterSnapshot& cluster, const std::vector<Forecast>& forecasts) {
   const std::string& leader = cluster.leader()->label;
   SurvivalCard card = NextFailure(forecasts, leader, "PostgreSQL on " + leader, [&](const Forecast& forecast) {
-    ExpectedLoss loss{forecast.lost_seconds};
-    if (loss.at_most_seconds > 0) loss.at_most_seconds = std::max(1.0, *loss.at_most_seconds);
-    return Capitalised(InWords(loss, cluster.now)) + ".";
+    return Capitalised(InWords(ExpectedLoss{forecast.lost_seconds}, cluster.now)) + ".";
   });
   const Candidates candidates = CandidatesOf(cluster);
   if (candidates.first != nullptr) return card;

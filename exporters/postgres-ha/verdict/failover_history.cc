@@ -198,8 +198,11 @@ void FailoverHistory::RecordFailover(const Poll& poll, const Member* old_leader)
 
   FormerLeader former = FormerLeaderOf(wal_.written, old_leader->writes, time);
   former.goodbye = old_leader->stop.shut_down_as_primary;
-  // An unreachable leader may have gone on writing until the promotion.
-  if (!HasStopped(*old_leader)) former.stopped_end = std::max(former.stopped_end, time.end);
+  // An unreachable leader may have gone on writing until the promotion, even if it has stopped by now.
+  if (!HasStopped(*old_leader) || former.silent) {
+    former.stopped_end = std::max(former.stopped_end, time.end);
+    former.was_out_of_sight = !former.goodbye && (leader_.site != poll.id.site || !old_leader->patroni.entry);
+  }
   const int ended_timeline = std::min(timeline, tenure_->timeline) - (number_reused ? 1 : 0);
   RecordLoss({std::move(former), ended_timeline, poll.id.site, true, regressed ? "timeline_regression" : "", {}}, poll);
 }

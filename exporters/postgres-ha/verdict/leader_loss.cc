@@ -95,5 +95,6 @@ Loss LossOf(const FormerLeader& d, Range fork) {
   }
   SetBytes(d, fork, *position, loss);
   SetSeconds(d, fork, loss);
+  if (d.was_out_of_sight) loss.seconds = loss.bytes = std::nullopt;
   return loss;
 }

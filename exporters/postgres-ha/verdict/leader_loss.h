@@ -39,6 +39,8 @@ struct FormerLeader {
   bool silent = false;      // that one was not answered at all: it stopped somewhere in between
   bool whole = false;       // `written` holds all of its time as a leader
   bool goodbye = false;     // it was told to stop, and sent its standbys what they lacked
+  // No lock of Patroni had to stop it while it was unreachable, so the loss has bounds, but no estimate.
+  bool was_out_of_sight = false;
 };
 
 // WAL in which no transaction ended is no loss. Lost are the commits between `fork`, the position where the histories part, and the end of the old

@@ -255,7 +255,7 @@ std::string ExpectedLoss(const Forecast& forecast) {
   if (!forecast.lost_seconds) return "The data loss is unknown.";
   // Redis replicates asynchronously, so a loss is always possible.
   if (*forecast.lost_seconds < 1) return "Only the newest writes could be lost.";
-  return "About " + RoundedInWords(*forecast.lost_seconds) + " of writes could be lost.";
+  return "About " + RoundedUpInWords(*forecast.lost_seconds) + " of writes could be lost.";
 }
 
 // Summarizes the forecasts while the service is up. During an outage, states whether a replica could take over.

@@ -4,6 +4,8 @@
 
 namespace {
 
+constexpr Duration kMaxUnseenForEstimate = std::chrono::seconds(5);
+
 // Changes between two marks; none if they were not counted.
 std::optional<double> Between(const std::optional<WriteMark>& from,
                               const std::optional<WriteMark>& to) {
@@ -99,6 +101,8 @@ Loss Departure::loss() const {
   if (lost && lost->high == 0.0 && exact()) since = until;
   if (until && since) loss.high_seconds = std::max(*loss.low_seconds, Seconds(*until - *since));
   if (!loss.high_seconds) return loss;
+  // A master that was out of reach may have written all the time, or not at all.
+  if (*until - last_->end > kMaxUnseenForEstimate) return loss;
   // Where no lost write was seen there may be none.
   loss.seconds = after_ || returned_writes_ > 0 ? (*loss.low_seconds + *loss.high_seconds) / 2 : *loss.low_seconds;
   // So long it took to write as much before: nothing if nothing was written.

@@ -137,7 +137,7 @@ std::string ForecastDetails(const ReportedForecast& forecast) {
     sentences = RefusalSentences(forecast, *entry);
   } else {
     if (forecast.lost_seconds > 0)
-      sentences.push_back("Data loss: up to " + InWords(*forecast.lost_seconds) + " of writes.");
+      sentences.push_back("Data loss: up to " + RoundedUpInWords(*forecast.lost_seconds) + " of writes.");
     // Prometheus does not store the preconditions.
     if (forecast.within_objectives == false) sentences.push_back("This exceeds the RTO or RPO.");
     sentences.push_back(RemedyOf(forecast));

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/strip.h"
 
 #include "common/pages/report_parts.h"
 #include "common/text/strings.h"
@@ -400,11 +401,10 @@ void AddMeasurements(const std::vector<Outage>& outages, Document& document) {
     if (MayHaveLostWrites(outage)) {
       const Loss lost = outage.change.lost.value_or(Loss());
       // The sentence for a loss that has only an upper bound would repeat the first column.
-      const bool has_only_bound = lost.seconds && lost.low_seconds.value_or(0) == 0 && lost.high_seconds > 0;
-      rows.push_back(
-          {{outage.Name() + ", data loss"},
-           {has_only_bound ? "between 0 and " + InWords(*lost.high_seconds) + " of writes" : LossText(outage.change)},
-           ObjectiveText(lost.low_seconds, lost.high_seconds, outage.rpo_seconds)});
+      const std::string text = LossText(outage.change);
+      rows.push_back({{outage.Name() + ", data loss"},
+                      {std::string(absl::StripPrefix(text, "data loss: "))},
+                      ObjectiveText(lost.low_seconds, lost.high_seconds, outage.rpo_seconds)});
     }
   }
   if (rows.empty()) return;

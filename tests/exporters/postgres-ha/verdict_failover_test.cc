@@ -119,6 +119,22 @@ TEST(Succession, AHolderThatIsUndoneLosesAllItWrote) {
   EXPECT_EQ(incident.loss.bytes, failovers[1].loss.bytes);
 }
 
+// The link may have returned by the time of the promotion, after the leader was stopped.
+TEST(Succession, ALeaderBehindABrokenLinkMayHaveWrittenUntilThePromotion) {
+  for (const Answer last_answer : {Answer::kTimeout, Answer::kRefused}) {
+    DataSet set(TwoSites());
+    for (double t = 0; t < 160; t += 0.25) {
+      const SqlLook silent = Failed(t < 150 ? Answer::kTimeout : last_answer);
+      DeliverSql(set, "pg1", t, 0, t < 5 ? Primary(1000, 1, 11) : silent);
+      DeliverSql(set, "pg2", t, 0, t < 5 ? Standby(1000, 1, 12) : silent);
+      DeliverSql(set, "pgc1", t, 0, t < 155 ? Standby(1000, 1, 13) : Primary(1100, 2, 13));
+    }
+    const Loss loss = set.postgres().failovers().at(0).loss;
+    EXPECT_GE(loss.high_seconds, 150);
+    EXPECT_FALSE(loss.seconds || loss.bytes);
+  }
+}
+
 // A switchover was asked for, and soon after it the new leader dies: nobody asked for that.
 TEST(Succession, ARequestIsForTheLeaderItWasMadeOf) {
   Looks looks;

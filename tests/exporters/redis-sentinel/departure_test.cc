@@ -259,6 +259,15 @@ TEST(Departure, NothingIsLostWhereNothingWasWritten) {
   EXPECT_LT(*hung.loss().seconds, 0.3);
 }
 
+TEST(Departure, AMasterThatWasOutOfReachHasOnlyBounds) {
+  Departure d = Departed();
+  d.Failed(std::nullopt);
+  d.Succeeded(Successor(1000));
+  d.Failed(At(151));
+  EXPECT_FALSE(d.loss().seconds);
+  EXPECT_GE(d.loss().high_seconds, 150);
+}
+
 TEST(Departure, AnotherIncarnationIsTheEnd) {
   Departure d = Departed();
   d.Succeeded(Successor(900));
