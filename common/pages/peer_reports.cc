@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/json.h"
+#include "common/text/strings.h"
 #include "common/utf8.h"
 #include "common/verdict/words.h"
 
@@ -49,10 +50,31 @@ ReportCard CardIn(JsonView value) {
   ReportCard card{Grade::kUnknown, TextOf(value["title"]), TextOf(value["lead"]), {}, TextOf(value["runbook"])};
   for (Grade grade : {Grade::kGood, Grade::kWarn, Grade::kDown})
     if (value["grade"].String() == GradeName(grade)) card.grade = grade;
-  for (JsonView row : value["rows"].Items())
-    if (const auto cells = row.Items(); cells.size() == 2)
-      card.rows.emplace_back(TextOf(cells.at(0)), TextOf(cells.at(1)));
+  const auto rows = value["rows"].Items();
+  const auto facts = value["row_facts"].Items();
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const auto cells = rows.at(i).Items();
+    if (cells.size() != 2) continue;
+    auto& [heading, text] = card.rows.emplace_back(TextOf(cells.at(0)), TextOf(cells.at(1)));
+    if (i >= facts.size()) continue;
+    const auto kind = facts.at(i)["kind"].String();
+    if (kind == "fault") card.faults.push_back({NameIn(facts.at(i)["subject"]), text});
+    if (kind == "advice" && !heading.starts_with(kAdviceHeading)) heading = kAdviceHeading;
+  }
   return card;
+}
+
+// Releases up to 93d0b4f9 send no `row_facts`. Their texts can no longer change, so they are safe to match.
+void AddFactsOfOlderPeer(const std::string& program, ReportCard& card) {
+  const std::set<std::string_view> general = {"Why", "Do now", "Clients", "Last success"};
+  const bool is_probe = program == "site-probe-exporter";
+  for (auto& [heading, text] : card.rows) {
+    const std::string_view first_word = Trim(std::string_view(text).substr(0, text.find(' ')), ":,");
+    if (is_probe && !general.contains(heading)) card.faults.push_back({heading, text});
+    if (!is_probe && heading == "Why") card.faults.push_back({std::string(first_word), text});
+    // Releases up to f00b85f7 name another runbook.
+    if (text.starts_with("If the leader's site is lost, promote that member")) card.runbook = "PostgresPromoteByHand";
+  }
 }
 
 // Releases up to 0816c68 send no `survival`. Their titles can no longer change, so they are safe to match.
@@ -147,6 +169,7 @@ absl::StatusOr<PeerReports> ReadReportJson(std::string_view text) {
     Report& report = peer.reports.emplace_back();
     report.name = TextOf(value["name"]);
     report.now = CardIn(value["now"]);
+    if (!value["now"]["row_facts"].IsArray()) AddFactsOfOlderPeer(peer.program, report.now);
     report.next = SurvivalCardIn(value["next"]);
     for (JsonView forecast : value["plugs"].Items()) report.forecasts.push_back(ForecastIn(forecast));
     report.failed_machines = FailedMachinesIn(value["failed_machines"], report.forecasts);

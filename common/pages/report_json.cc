@@ -1,6 +1,7 @@
 #include "common/pages/report_json.h"
 
 #include <random>
+#include <span>
 
 #include "absl/strings/str_format.h"
 
@@ -18,6 +19,15 @@ constexpr Duration kResolveWithin = 100ms;  // For all names together. Cached na
 std::optional<std::string_view> NonEmpty(std::string_view text) {
   if (text.empty()) return std::nullopt;
   return text;
+}
+
+// Consumes the first of `faults` if it belongs to this row. Two subjects may have the same text.
+JsonObject RowFactJson(const std::string& heading, const std::string& text, std::span<const CardFault>& faults) {
+  if (faults.empty() || faults.begin()->text != text)
+    return {{"kind", heading.starts_with(kAdviceHeading) ? "advice" : "other"}};
+  const std::string& subject = faults.begin()->subject;
+  faults = faults.subspan(1);
+  return {{"kind", "fault"}, {"subject", NonEmpty(subject)}};
 }
 
 JsonObject OneReportJson(const Report& report) {
@@ -59,12 +69,18 @@ void AddPeers(const std::vector<PeerState>& peers, JsonObject& json) {
 }  // namespace
 
 JsonObject CardJson(const ReportCard& card) {
+  std::span<const CardFault> faults = card.faults;
   JsonArray rows;
-  for (auto& [heading, text] : card.rows) rows.push_back(JsonArray{heading, text});
+  JsonArray facts;
+  for (auto& [heading, text] : card.rows) {
+    rows.push_back(JsonArray{heading, text});
+    facts.push_back(RowFactJson(heading, text, faults));
+  }
   return {{"grade", GradeName(card.grade)},
           {"title", NonEmpty(card.title)},
           {"lead", NonEmpty(card.lead)},
           {"rows", rows},
+          {"row_facts", facts},
           {"runbook", NonEmpty(card.runbook)}};
 }
 

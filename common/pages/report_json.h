@@ -8,7 +8,8 @@
 
 // Renders the status page as JSON, for sentinelctl and for the /service page of other exporters.
 //   {"program": "pihole-exporter", "version": ..., "id": of its process, "host": its machine, "time": Unix seconds,
-//    "reports": [{"name", "now": {"grade", "title", "lead", "rows": [[what, text]], "runbook"},
+//    "reports": [{"name", "now": {"grade", "title", "lead", "rows": [[what, text]], "runbook",
+//                                 "row_facts": for each row, [{"kind": fault, advice or other, "subject"}]},
 //                 "next": likewise, and "survival": see SurvivalName(),
 //                 "plugs": [{"service", "scope", "by", "gone", "after", "why", "seconds", "measured", "lost_seconds",
 //                            "within_objectives", "remedy", "machine", "site", "role", "healthy", "active_part",

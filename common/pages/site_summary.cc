@@ -4,12 +4,14 @@
 
 #include "common/pages/report_parts.h"
 #include "common/pages/site_failure.h"
-#include "common/text/strings.h"
 #include "common/verdict/words.h"
 
 namespace {
 
 constexpr char kByAnotherPath[] = "by another path than the link: its console, the provider, or a person on site";
+constexpr char kKeptStopped[] =
+    "PostgreSQL and any failover manager until that site has been made a standby, and the application until the "
+    "failback. A reboot must not start them.";
 constexpr char kSiteLostProcedure[] = "procedures/site-lost";
 
 // How a report with a problem relates to a failed site or link.
@@ -37,16 +39,14 @@ bool IsPartElsewhere(const Forecast& forecast, const std::string& site) {
   return forecast.by == "part" && !SiteOfForecast(forecast).empty() && SiteOfForecast(forecast) != site;
 }
 
-// Returns the reasons that begin with the name of a server on another site.
+// Returns the reasons that concern a server on another site.
 std::vector<std::string> ReasonsElsewhere(const Report& report, const std::string& site) {
   std::set<std::string_view> servers;
   for (auto& forecast : report.forecasts)
     if (IsPartElsewhere(forecast, site)) servers.insert(forecast.gone);
   std::vector<std::string> reasons;
-  for (auto& [heading, text] : report.now.rows) {
-    const std::string_view subject = Trim(std::string_view(text).substr(0, text.find(' ')), ":,");
-    if (heading == "Why" && servers.contains(subject)) reasons.push_back(text);
-  }
+  for (const CardFault& fault : report.now.faults)
+    if (servers.contains(fault.subject)) reasons.push_back(fault.text);
   return reasons;
 }
 
@@ -62,11 +62,9 @@ Bearing BearingOfProbe(const Report& report, const SiteFailure& failure) {
   // Its advice is to restore any site, and that may be the one that has to stay stopped.
   if (card.runbook == "SitesDown") return Bearing::kOwnFault;
   if (card.grade == Grade::kDown && card.runbook != "SiteCheckDown") return Bearing::kUnrelated;
-  const std::set<std::string_view> general = {"Why", "Do now", "Clients", "Last success"};
   bool names_site = failure.up.IsNo();
-  for (auto& [heading, text] : card.rows) {
-    if (general.contains(heading)) continue;
-    if (heading != failure.site && !heading.starts_with(failure.site + "/")) return Bearing::kUnrelated;
+  for (const CardFault& fault : card.faults) {
+    if (fault.subject != failure.site && !fault.subject.starts_with(failure.site + "/")) return Bearing::kUnrelated;
     names_site = true;
   }
   return names_site && failure.extent != FailureExtent::kPart ? Bearing::kDegraded : Bearing::kUnrelated;
@@ -106,13 +104,6 @@ Bearing BearingOf(const Report& report, const Reporter& reporter, const SiteFail
   return fails_elsewhere ? Bearing::kOwnFault : Bearing::kDegraded;
 }
 
-// Releases up to f00b85f7 name another runbook. Their texts can no longer change, so they are safe to match.
-bool NeedsPromotion(const ReportCard& card) {
-  return card.runbook == "PostgresPromoteByHand" || std::ranges::any_of(card.rows, [](auto& row) {
-           return row.first == "Do now" && row.second.starts_with("If the leader's site is lost, promote that member");
-         });
-}
-
 void AddConsequences(const Report& report, Bearing bearing, const std::string& site, Consequences& all) {
   if (report.forecasts.empty() || bearing == Bearing::kContained) return;
   const std::string& service = report.forecasts.at(0).service;
@@ -120,9 +111,9 @@ void AddConsequences(const Report& report, Bearing bearing, const std::string& s
   all.is_outage = all.is_outage || bearing == Bearing::kDown;
   if (service == "site" && bearing != Bearing::kOwnFault)
     for (auto& [heading, text] : report.now.rows)
-      if (heading == "Do now") all.on_dns.insert(text);
+      if (heading.starts_with(kAdviceHeading)) all.on_dns.insert(text);
   if (service == "site" || bearing != Bearing::kDown) return;
-  all.needs_promotion = all.needs_promotion || NeedsPromotion(report.now);
+  all.needs_promotion = all.needs_promotion || report.now.runbook == "PostgresPromoteByHand";
   for (std::string& reason : ReasonsElsewhere(report, site)) all.on_standbys.insert(std::move(reason));
   // A standby without its leader may lag, which is no fault of its own.
   const std::set<std::string> silent(report.failed_machines.begin(), report.failed_machines.end());
@@ -134,7 +125,8 @@ void AddConsequences(const Report& report, Bearing bearing, const std::string& s
 // The exporter's advice may concern the failed site. Its reasons stay wherever they may name another fault.
 void WithdrawAdvice(Report& report, Bearing bearing) {
   const bool keeps_reasons = bearing == Bearing::kOwnFault || bearing == Bearing::kDegraded;
-  std::erase_if(report.now.rows, [&](auto& row) { return !keeps_reasons || row.first == "Do now"; });
+  std::erase_if(report.now.rows, [&](auto& row) { return !keeps_reasons || row.first.starts_with(kAdviceHeading); });
+  if (!keeps_reasons) report.now.faults.clear();
   report.now.runbook.clear();
   report.next = {};
 }
@@ -196,9 +188,9 @@ ReportCard LostSiteCard(const SiteFailure& failure, const Consequences& conseque
   AddRows("Standby", consequences.on_standbys, card);
   AddRows("DNS", consequences.on_dns, card);
   if (consequences.postgres_spans_sites)
-    card.rows.emplace_back("Before it returns",
-                           "Check whether another site has replaced its PostgreSQL leader. If so, the old one and "
-                           "any failover manager there must stay stopped until that site has been made a standby.");
+    card.rows.emplace_back(
+        "Before it returns",
+        std::string("If another site has taken over PostgreSQL, these must stay stopped there: ") + kKeptStopped);
   return card;
 }
 
@@ -217,9 +209,7 @@ ReportCard TakeoverCard(const SiteFailure& failure, const Consequences& conseque
   // Silence from here does not prove that the former leader is off.
   if (!failure.up.IsNo() && failure.extent != FailureExtent::kPart)
     card.rows.emplace_back("Do now", "Confirm that " + former + " is off, " + kByAnotherPath + ".");
-  card.rows.emplace_back("Keep stopped", "PostgreSQL and any failover manager on site " + site +
-                                             ", and so the whole project that would start them, until that site has "
-                                             "been made a standby as the runbook describes.");
+  card.rows.emplace_back("Keep stopped", "On site " + site + ": " + kKeptStopped);
   AddRows("DNS", consequences.on_dns, card);
   return card;
 }

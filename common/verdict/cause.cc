@@ -79,10 +79,10 @@ ReportCard CardOf(const std::string& what, Tri works, std::string lead, std::vec
   ReportCard card{grade, CardTitle(what, works, grade), std::move(lead), {}, ""};
   if (grade == Grade::kDown && works.IsYes() && std::ranges::none_of(faults, IsPresentOutage))
     card.title = what + " is down again and again";
-  for (const Found& fault : faults) card.rows.emplace_back("Why", InWords(fault));
+  for (const Found& fault : faults) card.AddFault("Why", {fault.who, InWords(fault)});
   if (faults.empty() && works.IsNo()) card.rows.emplace_back("Why", "The cause is unknown.");
   const auto advised = std::ranges::find_if(faults, [](const Found& fault) { return !fault.cause->do_now.empty(); });
-  if (advised != faults.end()) card.rows.emplace_back("Do now", advised->cause->do_now);
+  if (advised != faults.end()) card.rows.emplace_back(kAdviceHeading, advised->cause->do_now);
   for (const Found& note : notes) card.rows.emplace_back("Note", InWords(note));
   if (grade != Grade::kGood)
     card.runbook = faults.empty() || faults.front().cause->runbook.empty() ? runbook : faults.front().cause->runbook;

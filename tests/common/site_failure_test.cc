@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <map>
 
+#include "absl/strings/str_replace.h"
+
 #include "common/forecast/next_failure.h"
 #include "common/forecast/without.h"
 #include "common/pages/report_json.h"
@@ -66,6 +68,7 @@ struct World {
   ReportCard probe{Grade::kGood, "shop.test is up", "", {}, ""};
   bool has_probe = true;
   bool is_released = false;     // The peers are of release f00b85f7.
+  bool is_reworded = false;     // The peers have other headings and sentences.
   double silent_seconds = 120;  // Since the last response of the exporters that are silent.
 
   const Site& At(const std::string& name) const { return name == kHome ? home : cloud; }
@@ -113,6 +116,9 @@ struct World {
   PeerState Peer(const std::string& site, const std::string& program, const Report& report) const {
     std::string json = ReportJson({report}, {program}, {Instant(), kNow});
     if (is_released) json.insert(json.find("failed_machines"), "not_");
+    if (is_released) json.insert(json.find("row_facts"), "not_");
+    if (is_reworded)
+      json = absl::StrReplaceAll(json, {{"Why", "Cause"}, {"Do now", "Next"}, {"cloud/pg: ", "On pg, "}});
     PeerReports response = ReadReportJson(json).value();
     response.id = site + program;
     response.host = site + "-host";
@@ -148,13 +154,17 @@ std::vector<std::string> CardsOf(const World& world) {
   return cards;
 }
 
-const ReportCard kLeaderSilent{Grade::kDown,
-                               "PostgreSQL cluster shop is down",
-                               "No member has accepted writes for 2 min.",
-                               {{"Why", "on-premise/pg: does not respond in time."},
-                                {"Why", "cloud/pg: this member can be promoted manually (nothing would be lost)."},
-                                {"Do now", "Promote that member."}},
-                               "PostgresPromoteByHand"};
+const ReportCard kLeaderSilent = [] {
+  ReportCard card{Grade::kDown,
+                  "PostgreSQL cluster shop is down",
+                  "No member has accepted writes for 2 min.",
+                  {},
+                  "PostgresPromoteByHand"};
+  card.AddFault("Why", {"on-premise/pg", "on-premise/pg: does not respond in time."});
+  card.AddFault("Why", {"cloud/pg", "cloud/pg: this member can be promoted manually (nothing would be lost)."});
+  card.rows.emplace_back("Do now", "Promote that member.");
+  return card;
+}();
 const ReportCard kOtherSiteSilent{Grade::kWarn,
                                   "PostgreSQL cluster shop is up, but degraded",
                                   "",
@@ -165,11 +175,8 @@ World BrokenLink() {
   World world;
   world.home.CutOff();
   world.postgres = kLeaderSilent;
-  world.probe = {Grade::kWarn,
-                 "shop.test is up, but on-premise/backend needs attention",
-                 "",
-                 {{"on-premise/backend", "The connection times out."}},
-                 "SiteDependencyDown"};
+  world.probe = {Grade::kWarn, "shop.test is up, but on-premise/backend needs attention", "", {}, "SiteDependencyDown"};
+  world.probe.AddFault("on-premise/backend", {"on-premise/backend", "The connection times out."});
   return world;
 }
 
@@ -274,7 +281,9 @@ TEST(SiteFailure, AReleasedPeerAsksForThePromotionInWords) {
 TEST(SiteFailure, ALostSiteNeedsNoPromotionIfTheFailoverIsAutomatic) {
   World world = LostSite(false);
   world.postgres.runbook = "PostgresNoLeader";
-  world.postgres.rows = {{"Why", "cloud/pg: Patroni can promote it."}};
+  world.postgres.rows.clear();
+  world.postgres.faults.clear();
+  world.postgres.AddFault("Why", {"cloud/pg", "cloud/pg: Patroni can promote it."});
   EXPECT_THAT(CardsOf(world),
               testing::ElementsAre(AllOf(HasSubstr("Patroni can promote it"), Not(HasSubstr("then promote")))));
 }
@@ -303,9 +312,10 @@ TEST(SiteFailure, ATakeoverLeadsWithWhoServesAndWhatStaysStopped) {
       World world = Takeover(exporters_respond);
       world.is_released = is_released;
       if (is_released) world.home.role = "standby";
-      EXPECT_THAT(CardsOf(world), testing::ElementsAre(AllOf(HasSubstr("<h1>Site cloud serves the users"),
-                                                             HasSubstr("must stay stopped"), HasSubstr("manager"),
-                                                             HasSubstr("runbooks/procedures/site-lost"))));
+      EXPECT_THAT(CardsOf(world),
+                  testing::ElementsAre(AllOf(HasSubstr("<h1>Site cloud serves the users"),
+                                             HasSubstr("must stay stopped"), HasSubstr("manager"),
+                                             HasSubstr("application"), HasSubstr("runbooks/procedures/site-lost"))));
       EXPECT_THAT(world.Page(), Not(HasSubstr("Start ")));
     }
 }
@@ -353,11 +363,25 @@ TEST(SiteFailure, NoAdviceToRestoreAnySiteAfterATakeover) {
 
 TEST(SiteFailure, LesserFaultsOfTheSurvivingSiteKeepTheirCards) {
   World world = Takeover(false);
-  world.postgres.rows.emplace_back("Why", "cloud/pg: archiving of WAL fails or hangs.");
-  world.probe.rows.emplace_back("cloud/backend", "Reports that a dependency is down.");
+  world.postgres.AddFault("Why", {"cloud/pg", "cloud/pg: archiving of WAL fails or hangs."});
+  world.postgres.rows.emplace_back("Do now on on-premise/pg", "Start it.");
+  world.probe.AddFault("on-premise/backend", {"on-premise/backend", "Reports that a dependency is down."});
+  world.probe.AddFault("cloud/backend", {"cloud/backend", "Reports that a dependency is down."});
+  for (auto [is_released, is_reworded] : {std::pair(false, false), {true, false}, {false, true}}) {
+    world.is_released = is_released;
+    world.is_reworded = is_reworded;
+    EXPECT_THAT(CardsOf(world),
+                testing::ElementsAre(HasSubstr("Keep stopped"), AllOf(HasSubstr("archiving"), Not(HasSubstr("Start"))),
+                                     HasSubstr("cloud/backend")));
+  }
+}
+
+TEST(SiteFailure, TheAdviceOnALostSiteDoesNotDependOnTheWording) {
+  World world = LostSite(false);
+  world.is_reworded = true;
   EXPECT_THAT(CardsOf(world),
-              testing::ElementsAre(HasSubstr("Keep stopped"), AllOf(HasSubstr("archiving"), Not(HasSubstr("Start"))),
-                                   HasSubstr("cloud/backend")));
+              testing::ElementsAre(AllOf(HasSubstr("then promote"), HasSubstr("<dt>Standby</dt><dd>On pg"),
+                                         HasSubstr("<dt>DNS</dt><dd>Wait"))));
 }
 
 TEST(SiteFailure, ABrokenLinkDoesNotHideAServerThatFailedHere) {

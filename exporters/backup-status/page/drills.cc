@@ -85,11 +85,12 @@ Problem ProblemOf(const DrillSnapshot& drill, const DrillFault& fault, const Now
   if (fault.cause == &cause::kDrillUnmeasured)
     return {"The " + name + " did not measure its " + std::string(fault.objective),
             "",
-            {{"Do now", "Let the drill report that figure, or remove the objective."}}};
+            {{kAdviceHeading, "Let the drill report that figure, or remove the objective."}}};
   if (!drill.is_readable)
     return {"The result of the " + name + " is unknown", "The exporter has no current reading of its report."};
-  if (report.last_success == 0) return {"The " + name + " has not succeeded yet", "", {{"Do now", "Run the drill."}}};
+  if (report.last_success == 0)
+    return {"The " + name + " has not succeeded yet", "", {{kAdviceHeading, "Run the drill."}}};
   return {"The " + name + " is overdue",
           "It last succeeded " + AgoText(report.last_success, now) + ".",
-          {{"Do now", "Run the drill."}}};
+          {{kAdviceHeading, "Run the drill."}}};
 }

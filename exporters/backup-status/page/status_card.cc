@@ -60,17 +60,18 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const 
   if (backup.has_earlier_cluster)
     return {"The present cluster of " + name + " has no backup",
             "The backups are of a cluster with another system identifier, from before an initdb or pg_upgrade.",
-            {{"Do now", kCheckDataFirst}, {"If it does", "Make a full backup."}}};
+            {{kAdviceHeading, kCheckDataFirst}, {"If it does", "Make a full backup."}}};
   if (const auto& wal = backup.lacked_wal)
-    return {"No backup of " + name + " has the WAL that it needs",
-            wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
-            {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
-             {"Do now", "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
+    return {
+        "No backup of " + name + " has the WAL that it needs",
+        wal->backup + " is intact, but no server starts from it without the WAL that was written while it ran.",
+        {{"Not all archived", wal->first + (wal->last > wal->first ? " to " + wal->last : "")},
+         {kAdviceHeading, "Check pg_stat_archiver, and whether a clean-up job deletes WAL. Then make a new backup."}}};
   if (const std::optional<double> last = backup.last_success_at ? backup.last_success_at : backup.last_file_at)
     return {"No backup of " + name + " is left",
             "Backups existed, but they have disappeared, or so has the WAL that they need.",
             {{"Last backup", AgoAt(*last, now)},
-             {"Do now",
+             {kAdviceHeading,
               "Check that the backup disk is mounted, and find what deleted the files. Then make a new backup."}}};
   Problem problem{"There is no backup of " + name};
   const absl::Status& source =
@@ -79,7 +80,7 @@ Problem NoBackupProblem(const BackupSnapshot& backup, const BackupFault&, const 
     problem.rows.emplace_back("Why", source.message());
   else if (!backup.places.empty())
     problem.rows.emplace_back("Why", WhyNoBackup(backup));
-  problem.rows.emplace_back("Do now", "Check that the configuration names the right place. Then make a backup.");
+  problem.rows.emplace_back(kAdviceHeading, "Check that the configuration names the right place. Then make a backup.");
   return problem;
 }
 
@@ -120,14 +121,14 @@ Problem AcceptanceProblem(const BackupSnapshot& backup, const BackupFault& fault
   return {
       backup.options.name + ": " + std::string(fault.cause->is),
       "",
-      {{"Do now",
+      {{kAdviceHeading,
         "Remove that key, or SENTINEL_ACCEPT_SIZES_UNTIL. If a backup shrinks, this page prints the time to set."}}};
 }
 
 Problem ShrinkProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
   Problem problem{"The backup of " + backup.options.name + " has shrunk"};
   AddShrunkFiles(backup, "", problem);
-  problem.rows.emplace_back("Do now", kCheckDataFirst);
+  problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
   problem.rows.emplace_back("If it does", "Check whether the job leaves out tables.");
   AddHowToAccept(backup, problem);
   return problem;
@@ -138,7 +139,7 @@ Problem DamageProblem(const BackupSnapshot& backup, const BackupFault&, const No
   return {"A file beside the dump of " + backup.options.name + " is damaged",
           "",
           {{"Why", file.file.name + ": " + file.damage + "."},
-           {"Do now", "Read the log of the run, and check the free space where the job creates that file."}}};
+           {kAdviceHeading, "Read the log of the run, and check the free space where the job creates that file."}}};
 }
 
 Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const Now& now) {
@@ -154,8 +155,8 @@ Problem FailedRunProblem(const BackupSnapshot& backup, const BackupFault&, const
                               ClockText(due->deadline, now));
   const bool has_shrunk =
       run.outcome == LastRun::kMissingDatabase || run.file.state == FileState::kTooSmall || !backup.shrunk.empty();
-  if (has_shrunk) problem.rows.emplace_back("Do now", kCheckDataFirst);
-  problem.rows.emplace_back(has_shrunk ? "If it does" : "Do now", "Fix the cause, then start the backup again.");
+  if (has_shrunk) problem.rows.emplace_back(kAdviceHeading, kCheckDataFirst);
+  problem.rows.emplace_back(has_shrunk ? "If it does" : kAdviceHeading, "Fix the cause, then start the backup again.");
   AddHowToAccept(backup, problem);
   if (run.file.state == FileState::kWrongFormat && run.file.kind != FindingKind::kErrorOutput)
     problem.rows.emplace_back("If that file is not a backup",
@@ -171,16 +172,16 @@ Problem OverdueProblem(const BackupSnapshot& backup, const BackupFault&, const N
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld && old->is_of_standby)
     return {"The data in the backup of " + name + " is old",
             StandbyLead(*old, now),
-            {{"Do now", "Check why that standby has stopped replaying. Until then, back up the primary."}}};
+            {{kAdviceHeading, "Check why that standby has stopped replaying. Until then, back up the primary."}}};
   if (const auto& old = backup.old_data; old && old->judgement == OldData::kTooOld)
     return {"The data in the backup of " + name + " is old",
             old->file + " is new, but the data in it is from " + AgoAt(old->data_at, now) + ".",
-            {{"Do now", "Check why the snapshot or dump that is copied is no longer renewed."},
+            {{kAdviceHeading, "Check why the snapshot or dump that is copied is no longer renewed."},
              {"If nothing has changed since", "Save a new snapshot before each copy, or raise files.max_data_age."}}};
   Problem problem{"The backup of " + name + " is overdue",
                   "It should have been complete " + AgoAt(backup.punctuality.value().deadline, now) + "."};
   AddLastGood(backup, now, problem);
-  problem.rows.emplace_back("Do now", "Check whether it is still running. If not, start it.");
+  problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
   return problem;
 }
 
@@ -203,7 +204,7 @@ Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const No
   if (chain.stranded && chain.stranded->is_foreign)
     return {name + " cannot be recovered to a point in time",
             "The WAL archive and the base backups are of clusters with different system identifiers.",
-            {{"Do now", kCheckDataFirst},
+            {{kAdviceHeading, kCheckDataFirst},
              {"If it does", "Check pg_stat_archiver on the primary. Then make a new base backup."}}};
   if (chain.dead_end) {
     const std::string highest = "timeline " + std::to_string(*chain.dead_end);
@@ -217,7 +218,7 @@ Problem WalGapProblem(const BackupSnapshot& backup, const BackupFault&, const No
   Problem problem{name + " cannot be recovered to a point in time" + (limit ? " after " + ClockText(*limit, now) : ""),
                   std::to_string(chain.missing) + (chain.missing == 1 ? " segment is" : " segments are") +
                       " missing from the WAL archive.",
-                  {{"First missing", chain.first_missing}, {"Do now", "Make a new base backup."}}};
+                  {{"First missing", chain.first_missing}, {kAdviceHeading, "Make a new base backup."}}};
   if (chain.lacks_history) problem.lead = "A history file is missing, so a recovery stays on an earlier timeline.";
   if (backup.last_valid && backup.recovery.has_valid_backup.IsUnknown())
     problem.rows.emplace_back("Unknown", "No server may start from the base backup itself without them.");
@@ -228,7 +229,7 @@ Problem OldWalProblem(const BackupSnapshot& backup, const BackupFault&, const No
   const WalChain& chain = backup.wal.value();
   Problem problem{"WAL archiving of " + backup.options.name + " has stopped",
                   "The newest segment was archived " + AgoAt(chain.newest, now) + ".",
-                  {{"Do now", "Check pg_stat_archiver and archive_timeout on the primary."}}};
+                  {{kAdviceHeading, "Check pg_stat_archiver and archive_timeout on the primary."}}};
   if (chain.unarchived.value_or(0) == 0)
     problem.rows.emplace_back("If it is only idle", "Set wal.server, and an archive_timeout below wal.max_age.");
   return problem;
@@ -247,7 +248,7 @@ Problem SourceProblem(const BackupSnapshot& backup, const BackupFault& fault, co
                   {{"Why", why}}};
   if (source == kWalArchiveName && is_empty) {
     problem.lead = "No recovery can go beyond a base backup.";
-    problem.rows.emplace_back("Do now",
+    problem.rows.emplace_back(kAdviceHeading,
                               "Check archive_mode and pg_stat_archiver on the primary, and that "
                               "archive_command writes to the place that `wal` names.");
   }
@@ -262,12 +263,12 @@ Problem UnreadableProblem(const BackupSnapshot& backup, const BackupFault&, cons
                   {{"Why", NoteOf(file)}}};
   if (file.kind == FindingKind::kNeedsArchive) {
     problem.lead = "No server starts from " + file.file.name + " without the WAL that was written during the backup.";
-    problem.rows.emplace_back("Do now", "Configure the archive as `wal`, or run pg_basebackup with -X stream.");
+    problem.rows.emplace_back(kAdviceHeading, "Configure the archive as `wal`, or run pg_basebackup with -X stream.");
   }
   if (file.kind == FindingKind::kDenied && !backup.options.access_advice.empty())
-    problem.rows.emplace_back("Do now", backup.options.access_advice);
+    problem.rows.emplace_back(kAdviceHeading, backup.options.access_advice);
   if (file.kind == FindingKind::kBadChecksumFile)
-    problem.rows.emplace_back("Do now", "Write the checksum file again, or delete it.");
+    problem.rows.emplace_back(kAdviceHeading, "Write the checksum file again, or delete it.");
   return problem;
 }
 
@@ -277,25 +278,26 @@ Problem CopiesProblem(const BackupSnapshot& backup, const BackupFault& fault, co
             "",
             {{"Late", std::to_string(fault.copies.late)},
              {"Different", std::to_string(fault.copies.different)},
-             {"Do now", "Check the job that copies the backups."}}};
+             {kAdviceHeading, "Check the job that copies the backups."}}};
   return {fault.source + " has no current backup of " + backup.options.name,
           fault.copies.late > 0 ? "It has none within pgbackrest.max_lag of the stanza's newest backup."
                                 : "Its newest backup would not restore the present cluster.",
-          {{"Do now", "Check the job that backs up to that repository."}}};
+          {{kAdviceHeading, "Check the job that backs up to that repository."}}};
 }
 
 Problem RetentionProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
   const BackupOptions& options = backup.options;
   return {"The backups of " + options.name + " reach back only " + RoundedInWords(backup.retained_seconds.value()),
           "The configured retention is " + RoundedInWords(Seconds(options.retention)) + ".",
-          {{"Do now", "Check whether a clean-up job deletes them too early."}}};
+          {{kAdviceHeading, "Check whether a clean-up job deletes them too early."}}};
 }
 
 Problem SpaceProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
   return {"The next backup of " + backup.options.name + " will not fit into " + fault.source,
           "It may need " + BytesInWords(backup.next_run_bytes.value()) + ", and " + BytesInWords(fault.free_bytes) +
               " are free.",
-          {{"Do now", "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
+          {{kAdviceHeading,
+            "Enlarge the file system, or free space. Keep the newest valid backup, and all that it needs."}}};
 }
 
 Problem UncheckedProblem(const BackupSnapshot& backup, const BackupFault& fault, const Now&) {
@@ -311,20 +313,20 @@ Problem EmptyPlaceProblem(const BackupSnapshot& backup, const BackupFault&, cons
   return {"No backup of " + backup.options.name + " is in " + backup.options.places.at(0).name,
           "The exporter verifies backups only there. Copies may be left in other places.",
           {{"Why", WhyNoBackup(backup)},
-           {"Do now", "Check that the backup disk is mounted, and find what deleted the files."},
+           {kAdviceHeading, "Check that the backup disk is mounted, and find what deleted the files."},
            {"If the job moves them", "Name the place that keeps them first under `places`."}}};
 }
 
 Problem NothingToCheckProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
   return {"No run of " + backup.options.name + " has reported yet",
           "",
-          {{"Do now", "Run the backup through sentinel-backup-run, and configure its schedule."}}};
+          {{kAdviceHeading, "Run the backup through sentinel-backup-run, and configure its schedule."}}};
 }
 
 Problem OlderBackupProblem(const BackupSnapshot& backup, const BackupFault&, const Now&) {
   return {"An older backup of " + backup.options.name + " would not restore",
           "",
-          {{"Do now",
+          {{kAdviceHeading,
             "Find what damaged it, and make a full backup. Do not expire it before that, because the "
             "backups that build on it would be removed too."}}};
 }

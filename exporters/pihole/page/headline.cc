@@ -64,7 +64,7 @@ void AddAdvice(const PiholesSnapshot& snapshot, bool names_one, ReportCard& card
   std::set<std::string_view> given;
   for (auto& [cause, names] : by_cause) {
     if (given.insert(cause->do_now).second)
-      card.rows.emplace_back(names_one ? "Do now" : "Do now on " + Joined(names), cause->do_now);
+      card.rows.emplace_back(names_one ? kAdviceHeading : kAdviceHeading + (" on " + Joined(names)), cause->do_now);
     if (!card.lead.empty()) continue;
     card.lead = (names_one ? "Its clients " : "Clients of " + Joined(names) + " ") + std::string(cause->client_impact);
     if (cause->spares_clients() && !recent_outage.empty()) card.lead = recent_outage;

@@ -86,7 +86,7 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
   else if (set.views.empty() && WhyDown(set.nodes) == &kMasterUnresponsive)
     card.lead = "The exporter has not reached the master " + ForSince(since, set.nodes.now) +
                 ". Clients on the other side of a broken link may still be served.";
-  for (auto& found : causes) card.rows.emplace_back("Why", InWords(set, found) + ".");
+  for (auto& found : causes) card.AddFault("Why", {found.who, InWords(set, found) + "."});
   AddClientError(set, causes, card);
   auto master = set.nodes.all.find(set.nodes.announced);
   if (causes.empty() && master != set.nodes.all.end() && master->second.result == Result::kOk) {
@@ -112,7 +112,7 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
   const bool failover_expected = obstacle == nullptr && !set.options.standalone();
   if (failover_expected && !(responds && !advice.empty()))
     advice = "Wait for the failover. If none happens within a minute, follow the runbook.";
-  card.rows.emplace_back("Do now", advice.empty() ? "Follow the runbook to find the cause." : advice);
+  card.rows.emplace_back(kAdviceHeading, advice.empty() ? "Follow the runbook to find the cause." : advice);
   return card;
 }
 
@@ -126,13 +126,13 @@ ReportCard UnknownCard(const SetSnapshot& set, const std::vector<Found>& causes,
     card.rows.emplace_back("Why", Capitalised(sentinel_errors) + ".");
     return card;
   }
-  for (auto& found : causes) card.rows.emplace_back("Why", InWords(set, found) + ".");
+  for (auto& found : causes) card.AddFault("Why", {found.who, InWords(set, found) + "."});
   AddMasterError(set.nodes, card);
   if (!sentinel_errors.empty()) {
     card.rows.emplace_back("Sentinels", sentinel_errors + ".");
     card.runbook = "RedisNoSentinelAnswers";
   }
-  if (const std::string advice = AdviceOf(causes); !advice.empty()) card.rows.emplace_back("Do now", advice);
+  if (const std::string advice = AdviceOf(causes); !advice.empty()) card.rows.emplace_back(kAdviceHeading, advice);
   return card;
 }
 
@@ -143,8 +143,8 @@ ReportCard RivalMastersCard(const SetSnapshot& set) {
       "The Sentinels send clients to masters that share no data. One of them is " + set.nodes.announced + ".",
       {},
       std::string(kRivalMaster.runbook)};
-  for (auto& rival : set.rival_masters) card.rows.emplace_back("Why", InWords(set, {&kRivalMaster, rival}) + ".");
-  card.rows.emplace_back("Do now",
+  for (auto& rival : set.rival_masters) card.AddFault("Why", {rival, InWords(set, {&kRivalMaster, rival}) + "."});
+  card.rows.emplace_back(kAdviceHeading,
                          "Choose one master, as the runbook describes. If these Sentinels belong to different "
                          "deployments, configure each deployment separately.");
   return card;
@@ -177,7 +177,7 @@ ReportCard TwoMastersCard(const SetSnapshot& set) {
           "Both accept writes. Those to one of them will be lost.",
           {{"Which", "The master is " + set.nodes.announced + ". Writes to " + Joined(OtherMasters(set.nodes)) +
                          " will be lost."},
-           {"Do now", advice}},
+           {kAdviceHeading, advice}},
           std::string(kSecondMaster.runbook)};
 }
 
@@ -205,9 +205,12 @@ ReportCard UpCard(const SetSnapshot& set, std::vector<Found> causes, const std::
   const auto urgency = [](const Found& found) { return std::pair(found.fault().level, found.cause != &kWritesLost); };
   std::ranges::stable_sort(causes, std::greater(), urgency);
   for (auto& found : causes) {
-    card.rows.emplace_back(is_note(found) ? "Note" : "Why", InWords(set, found) + ".");
-    const std::pair<std::string, std::string> advice(found.who.empty() ? "Do now" : "Do now on " + found.who,
-                                                     found.cause->do_now);
+    if (is_note(found))
+      card.rows.emplace_back("Note", InWords(set, found) + ".");
+    else
+      card.AddFault("Why", {found.who, InWords(set, found) + "."});
+    const std::pair<std::string, std::string> advice(
+        found.who.empty() ? kAdviceHeading : kAdviceHeading + (" on " + found.who), found.cause->do_now);
     if (!is_note(found) && !advice.second.empty() && std::ranges::count(card.rows, advice) == 0)
       card.rows.push_back(advice);
   }

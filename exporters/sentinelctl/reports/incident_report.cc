@@ -300,7 +300,7 @@ std::vector<Line> SiteSteps(const Incident& incident) {
   const auto has_new_leader = [](auto& outage) { return outage.service == "postgres" && !outage.change.to.empty(); };
   if (std::ranges::none_of(incident.outages, has_new_leader)) return {};
   return {{"If site " + site + " had a leader of its own, keep that and any failover manager there stopped. ",
-           "Do not start its project. ", "Make that site a standby first: follow the ",
+           "Keep its application stopped until the failback. ", "Make that site a standby first: follow the ",
            RunbookLink(incident, "runbook ", "procedures/site-lost"), "."}};
 }
 

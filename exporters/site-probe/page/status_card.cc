@@ -20,7 +20,7 @@ bool MayNeedCaFile(const std::optional<CheckResult>& result) {
 void AddCauses(const std::vector<Found>& causes, ReportCard& card) {
   for (auto& found : causes) card.rows.emplace_back("Why", found.who + ": " + found.WithDetail() + ".");
   if (!causes.empty() && !causes.at(0).cause->do_now.empty())
-    card.rows.emplace_back("Do now", causes.at(0).cause->do_now);
+    card.rows.emplace_back(kAdviceHeading, causes.at(0).cause->do_now);
 }
 
 ReportCard CardWithCauses(Grade grade, std::string title, std::string lead, const std::vector<Found>& causes,
@@ -124,7 +124,7 @@ ReportCard AllSitesDownCard(const SitesSnapshot& snapshot) {
   return {Grade::kDown,
           "No site serves " + snapshot.record,
           "Users are not served, wherever DNS sends them.",
-          {{"Why", WhySitesAreDown(snapshot)}, {"Do now", advice}},
+          {{"Why", WhySitesAreDown(snapshot)}, {kAdviceHeading, advice}},
           "SitesDown"};
 }
 
@@ -138,7 +138,7 @@ ReportCard ActiveSiteDownCard(const SiteSnapshot& site, const SitesSnapshot& sna
                   "SiteDown"};
   // A name server that keeps this site has its own advice, and waiting would not help then.
   if (std::ranges::count(snapshot.name_server_faults, &kNameServerKeepsFailedSite, &Found::cause) == 0)
-    card.rows.emplace_back("Do now", up.empty() ? "Repair it." : FailoverAdvice(site, up.at(0), snapshot));
+    card.rows.emplace_back(kAdviceHeading, up.empty() ? "Repair it." : FailoverAdvice(site, up.at(0), snapshot));
   return card;
 }
 
@@ -164,14 +164,15 @@ ReportCard ClientsNotServedCard(const SitesSnapshot& snapshot) {
   });
   card.runbook = is_cached || snapshot.several_sites_in_dns ? "SiteResolverStale" : "SiteUnreachable";
   if (snapshot.several_sites_in_dns) {
-    card.rows.emplace_back("Do now", kRemoveAddress);
+    card.rows.emplace_back(kAdviceHeading, kRemoveAddress);
   } else if (!snapshot.name_server_faults.empty()) {
     card.runbook = snapshot.name_server_faults.at(0).fault().runbook;
   } else if (is_cached) {
-    card.rows.emplace_back("Do now", "Flush the cache of each resolver that still points to " + Joined(down) + ".");
+    card.rows.emplace_back(kAdviceHeading,
+                           "Flush the cache of each resolver that still points to " + Joined(down) + ".");
   } else if (std::ranges::count(snapshot.resolvers, std::string(kForeignAddress), &ResolverSnapshot::destination) > 0) {
     card.rows.emplace_back(
-        "Do now",
+        kAdviceHeading,
         "Check to which site the proxy at that address sends clients. Choose another one only if it accepts writes.");
   } else {
     AddCauses(snapshot.PathCauses(false), card);
@@ -204,7 +205,7 @@ ReportCard ServiceUnknownCard(const SitesSnapshot& snapshot) {
   const SiteSnapshot& site = active != nullptr ? *active : snapshot.sites.at(0);
   const CheckSnapshot& check = site.public_check();
   AddCauses(site.causes, card);
-  if (MayNeedCaFile(check.last)) card.rows.emplace_back("Do now", kConfigureCaFile);
+  if (MayNeedCaFile(check.last)) card.rows.emplace_back(kAdviceHeading, kConfigureCaFile);
   if (check.passed_unix_seconds)
     card.rows.emplace_back("Last success", ClockText(*check.passed_unix_seconds, snapshot.now));
   return card;
@@ -236,7 +237,7 @@ ReportCard OtherSiteDownCard(const std::vector<std::string>& down, const SitesSn
                   "SiteStandbyNotReady"};
   if (snapshot.several_sites_in_dns) {
     card.lead = "DNS sends some clients there, which have to retry.";
-    card.rows.emplace_back("Do now", kRemoveAddress);
+    card.rows.emplace_back(kAdviceHeading, kRemoveAddress);
     card.runbook = "SiteDown";
   } else if (std::ranges::any_of(down, [&](auto& site) { return snapshot.FailedOverFrom(site); })) {
     // The page refers to the same runbook as the alert that is still firing.

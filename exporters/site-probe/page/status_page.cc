@@ -112,12 +112,16 @@ ReportCard ChecksCard(const std::vector<CheckSnapshot>& checks, Tri isolated, co
   return {Grade::kGood, "All checks pass", "", {}, ""};
 }
 
+void AddFaultRow(const Found& found, ReportCard& card) {
+  card.AddFault(found.who, {found.who, Capitalised(found.WithDetail()) + "."});
+}
+
 void AddFaultRows(const std::vector<Found>& faults, ReportCard& card) {
   constexpr std::size_t kMaxRows = 5;
   for (std::size_t i = 0; i < faults.size() && i < kMaxRows; ++i) {
     const Found& found = faults.at(i);
-    card.rows.emplace_back(found.who, Capitalised(found.WithDetail()) + ".");
-    const std::pair<std::string, std::string> advice("Do now", found.cause->do_now);
+    AddFaultRow(found, card);
+    const std::pair<std::string, std::string> advice(kAdviceHeading, found.cause->do_now);
     if (!advice.second.empty() && std::ranges::count(card.rows, advice) == 0) card.rows.push_back(advice);
   }
 }
@@ -127,7 +131,7 @@ void AddOtherFaults(const SitesSnapshot& snapshot, ReportCard& card) {
   std::vector<Found> faults = snapshot.RepeatedOutages();
   if (card.grade == Grade::kDown) {
     // The advice on the present outage stays the only one.
-    if (!faults.empty()) card.rows.emplace_back(faults.at(0).who, Capitalised(faults.at(0).WithDetail()) + ".");
+    if (!faults.empty()) AddFaultRow(faults.at(0), card);
     return;
   }
   faults.insert(faults.end(), snapshot.other_faults.begin(), snapshot.other_faults.end());
