@@ -148,7 +148,7 @@ Incident ChooseIncident(const std::vector<Outage>& outages, std::vector<Alert> p
     const bool is_detail = IsOfCheck(one) && !one.has_paged;
     if (!at) return (any_major && !IsMajor(one)) || (any_page && is_detail) ? kNever : -one.start;
     const bool is_part = !IsWholeService(one.service, one.scope) && !one.has_paged;
-    return Distance(one.start, one.end, *at) + (is_part ? kAlertDelaySeconds : 0) +
+    return Distance(one.link_failed.value_or(one.start), one.end, *at) + (is_part ? kAlertDelaySeconds : 0) +
            (is_detail ? kSameIncidentSeconds : 0);
   });
   const auto [page, to_page] = Nearest(pages, [&](const Alert& one) {

@@ -72,8 +72,8 @@ absl::StatusOr<Incident> FindIncident(const Prometheus& prometheus, std::optiona
 // Adds everything but `outages`, `pages` and `earlier`. `all` are the outages of the surrounding day.
 absl::Status AddIncidentDetails(const Prometheus& prometheus, const std::vector<Outage>& all, Incident& incident);
 
-// Removes and returns the outages of databases that were only hidden by a broken link. Adds that link's alert to
-// `pages` if it is missing there.
+// Removes and returns the outages of databases that were only hidden by a broken link, and adds that link's alert to
+// `pages` if it is missing there. Shortens those that were hidden for a part of their time.
 absl::StatusOr<std::vector<Outage>> TakeOutagesBehindLinks(const Prometheus& prometheus, double now,
                                                            std::vector<Outage>& outages, std::vector<Alert>& pages);
 

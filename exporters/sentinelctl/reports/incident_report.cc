@@ -221,6 +221,10 @@ std::vector<Line> WhatHappened(const Incident& incident, const std::vector<Outag
                      PeriodText(lost->begin, lost->end, lost->ongoing) +
                      ". Neither its public address nor its database servers responded."});
   for (const Outage& outage : main) lines.push_back({OutageText(outage, main)});
+  const auto cut_off = std::ranges::find_if(main, [](auto& outage) { return outage.link_failed.has_value(); });
+  if (cut_off != main.end())
+    lines.push_back({UtcText(cut_off->link_failed.value_or(0), "The link between the sites had failed at %T UTC. ") +
+                     "That was no outage, but it stopped the replication."});
   for (const Alert& page : incident.pages)
     lines.push_back({AlertText(page) + ". Alert " + page.name + (page.ongoing ? " has fired " : " fired ") +
                      PeriodText(page.begin, page.end, page.ongoing) + ", " + RoundedInWords(page.end - page.begin) +

@@ -1,10 +1,12 @@
 // Judges an incident from the outside in: the failure of a site or of a link explains what happened to its parts.
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <set>
 
 #include "absl/strings/str_format.h"
 
+#include "common/text/json_writer.h"
 #include "exporters/sentinelctl/reports/incident.h"
 
 namespace sentinelctl {
@@ -14,6 +16,14 @@ namespace {
 constexpr double kLinkAlertDelaySeconds = 300;
 // How much earlier than the outage that alert may seem to end, because its history is read in steps.
 constexpr double kLinkAlertEarlySeconds = 60;
+// Two exporters date one failure up to this far apart. The rules assume the same.
+constexpr double kSameFailureSeconds = 15;
+
+// The site that had the active server while it was out of reach, and the last time at which it served its users.
+struct HiddenSite {
+  std::string name;
+  double until = 0;
+};
 
 // Returns "postgres" or "redis" for a database and for its ports, and otherwise "".
 std::string DatabaseOf(const Outage& outage) {
@@ -26,30 +36,100 @@ bool IsOfDatabase(const Series& series, const Outage& outage) {
   return series.Label("service") == DatabaseOf(outage) && series.Label("scope") == outage.scope;
 }
 
-// A real outage differs in its times, ends with a new leader, or was seen by an exporter on the site itself.
-bool CoincidesWith(const Outage& outage, const Alert& link) {
-  const bool began_with = outage.start <= link.begin && outage.start >= link.begin - kLinkAlertDelaySeconds;
-  const bool ended_with =
-      outage.ongoing ? link.ongoing : outage.end >= link.begin && outage.end <= link.end + kLinkAlertEarlySeconds;
-  return began_with && ended_with && outage.change.kind.empty() && LabelOf(outage.target, "site") != link.subject;
+bool BeganWith(const Outage& outage, const Alert& link) {
+  return outage.start <= link.begin && link.begin <= std::min(outage.end, outage.start + kLinkAlertDelaySeconds);
 }
 
-// The alert on a link keeps firing for minutes after the site itself has failed.
-bool SiteFailedDuring(const Outage& outage, const std::string& site, const std::vector<Outage>& all) {
-  return std::ranges::any_of(all, [&](auto& other) {
-    const bool overlaps = other.start <= outage.end && outage.start <= other.end;
-    return other.service == "site" && other.scope == site && other.was_down && overlaps;
-  });
+// Reads what the rules have concluded. The values of `behind_link` are times.
+absl::StatusOr<std::optional<HiddenSite>> RecordedHiddenSite(const Prometheus& prometheus, const Outage& outage) {
+  const std::string window = absl::StrFormat("[%.0fs]", outage.end - outage.start + 1);
+  const std::string hidden = DatabaseOf(outage) + ":behind_link{scope=" + JsonQuote(outage.scope) + "}" + window;
+  const auto until = prometheus.At(outage.end, absl::StrFormat("max(max_over_time(%s) and min_over_time(%s) < %.0f)",
+                                                               hidden, hidden, outage.start + kSameIncidentSeconds));
+  if (!until.ok()) return until.status();
+  if (until->empty()) return std::nullopt;
+  const auto sites = prometheus.At(
+      outage.end, "group by (target_site) (last_over_time(" + DatabaseOf(outage) + ":unreached_sites" + window + "))");
+  if (!sites.ok()) return sites.status();
+  if (sites->size() != 1) return std::nullopt;
+  return HiddenSite{.name = sites->at(0).Label("target_site"), .until = until->at(0).last()};
 }
 
-absl::StatusOr<bool> WasActiveOn(const Prometheus& prometheus, const Outage& outage, const std::string& site) {
+// For a store without those records, and for the Prometheus on the hidden site, which saw the service work.
+absl::StatusOr<std::optional<HiddenSite>> HiddenSiteOfAlert(const Prometheus& prometheus, const Outage& outage,
+                                                            const Alert& link) {
   const auto holders =
       prometheus.At(outage.start,
                     "group by (service, exported_service, scope, target_site) (ha_holder_info and on (instance, "
                     "service, exported_service, scope, holder) max_over_time(ha_active[1m]) == 1)");
   if (!holders.ok()) return holders.status();
-  return std::ranges::any_of(
-      *holders, [&](auto& holder) { return IsOfDatabase(holder, outage) && holder.Label("target_site") == site; });
+  const auto holder = std::ranges::find_if(*holders, [&](auto& series) { return IsOfDatabase(series, outage); });
+  if (holder == holders->end() || holder->Label("target_site") == LabelOf(outage.target, "site")) return std::nullopt;
+  if (holder->Label("target_site") != link.subject) {
+    const auto up = prometheus.At(link.begin, "ha_service_up == 1");
+    if (!up.ok()) return up.status();
+    const auto is_same = [&](auto& series) {
+      return series.Label("service") == outage.service && series.Label("scope") == outage.scope;
+    };
+    if (std::ranges::none_of(*up, is_same)) return std::nullopt;
+  }
+  return HiddenSite{.name = holder->Label("target_site"), .until = link.end};
+}
+
+// Prometheus may learn of both outages only after they have ended.
+absl::StatusOr<std::vector<Outage>> SiteOutagesDuring(const Prometheus& prometheus, const std::string& site,
+                                                      const Outage& outage) {
+  auto found = OutagesBetween(prometheus, outage.start, outage.reported, false);
+  if (!found.ok()) return found;
+  const auto last = prometheus.At(outage.reported, kOutageQuery);
+  if (!last.ok()) return last.status();
+  std::ranges::move(OutagesIn(*last), std::back_inserter(*found));
+  std::erase_if(*found, [&](const Outage& other) {
+    return other.service != "site" || other.scope != site || !other.was_down || other.start > outage.end ||
+           other.end < outage.start;
+  });
+  return found;
+}
+
+// The bounds widen, because another exporter has dated the new edges.
+void Shorten(double start, double end, Outage& outage) {
+  if (start < outage.start + kSameFailureSeconds) start = outage.start;
+  if (end > outage.end - kSameFailureSeconds) end = outage.end;
+  const double cut_seconds = (outage.end - outage.start) - (end - start);
+  if (cut_seconds == 0) return;
+  if (start > outage.start) outage.link_failed = outage.start;
+  outage.start = start;
+  outage.end = end;
+  outage.low_seconds = std::max(0.0, outage.low_seconds - cut_seconds - (outage.mid_seconds ? kSameFailureSeconds : 0));
+  if (outage.mid_seconds) *outage.mid_seconds -= cut_seconds;
+  if (outage.high_seconds) *outage.high_seconds -= cut_seconds - kSameFailureSeconds;
+}
+
+// A database behind a broken link is down only while its site is. Returns whether anything is left of the outage.
+bool DeductHiddenTime(const HiddenSite& site, const std::vector<Outage>& of_site, Outage& outage) {
+  const bool has_failed_over = !outage.change.kind.empty() && outage.change.kind != "unseen";
+  const bool is_hidden_at_end = site.until >= outage.end - kLinkAlertEarlySeconds;
+  if (of_site.empty()) return !is_hidden_at_end || has_failed_over;
+  const double lost = std::ranges::min(of_site, {}, &Outage::start).start;
+  const double back = std::ranges::max(of_site, {}, &Outage::end).end;
+  const bool returned_unseen = is_hidden_at_end && !has_failed_over && back < site.until - kLinkAlertEarlySeconds;
+  Shorten(lost <= site.until + kLinkAlertEarlySeconds ? lost : outage.start, returned_unseen ? back : outage.end,
+          outage);
+  outage.ongoing = outage.ongoing && !returned_unseen;
+  return true;
+}
+
+// Returns the same. `link` is the alert with which the outage began, or null.
+absl::StatusOr<bool> DeductBrokenLink(const Prometheus& prometheus, const Alert* link, Outage& outage) {
+  if (!outage.was_down || DatabaseOf(outage).empty()) return true;
+  auto found = RecordedHiddenSite(prometheus, outage);
+  if (found.ok() && !*found && link != nullptr) found = HiddenSiteOfAlert(prometheus, outage, *link);
+  if (!found.ok()) return found.status();
+  const std::optional<HiddenSite>& site = *found;
+  if (!site) return true;
+  const auto of_site = SiteOutagesDuring(prometheus, site->name, outage);
+  if (!of_site.ok()) return of_site.status();
+  return DeductHiddenTime(*site, *of_site, outage);
 }
 
 // Returns the outage of a site for which SiteLost fired, or null.
@@ -91,21 +171,21 @@ absl::StatusOr<std::vector<Outage>> TakeOutagesBehindLinks(const Prometheus& pro
   const auto links = AlertsBetween(prometheus, *first_start - kLinkAlertDelaySeconds,
                                    std::min(now, last_start + kAlertDelaySeconds), now, R"(alertname="SiteLinkDown")");
   if (!links.ok()) return links.status();
-  for (const Alert& link : *links) {
-    std::vector<Outage> kept;
-    for (const Outage& outage : outages) {
-      const bool is_suspect = outage.was_down && !DatabaseOf(outage).empty() && CoincidesWith(outage, link) &&
-                              !SiteFailedDuring(outage, link.subject, outages);
-      const auto is_behind_link = is_suspect ? WasActiveOn(prometheus, outage, link.subject) : false;
-      if (!is_behind_link.ok()) return is_behind_link.status();
-      (*is_behind_link ? unseen : kept).push_back(outage);
-    }
+  std::vector<Outage> kept;
+  for (Outage outage : outages) {
+    const auto found = std::ranges::find_if(*links, [&](auto& alert) { return BeganWith(outage, alert); });
+    const Alert* link = found == links->end() ? nullptr : &*found;
+    const auto remains = DeductBrokenLink(prometheus, link, outage);
+    if (!remains.ok()) return remains.status();
+    (*remains ? kept : unseen).push_back(outage);
+    if (*remains || link == nullptr) continue;
     const bool is_listed = std::ranges::any_of(pages, [&](auto& page) {
-      return page.labels == link.labels && page.begin <= link.end && link.begin <= page.end;
+      return page.labels == link->labels && page.begin <= link->end && link->begin <= page.end;
     });
-    if (kept.size() < outages.size() && !is_listed) pages.push_back(link);
-    outages = std::move(kept);
+    if (!is_listed) pages.push_back(*link);
   }
+  std::ranges::stable_sort(kept, {}, &Outage::start);
+  outages = std::move(kept);
   return unseen;
 }
 

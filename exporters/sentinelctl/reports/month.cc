@@ -80,7 +80,8 @@ absl::Status AddOutages(const Prometheus& prometheus, Month& month) {
   for (const Outage& outage : OutagesIn(*last))
     if (outage.ongoing && IsWholeService(outage.service, outage.scope)) month.outages.push_back(outage);
   for (const Outage& outage : month.outages) ServiceIn(month, outage.service, outage.scope);
-  return absl::OkStatus();
+  std::vector<Alert> links;
+  return TakeOutagesBehindLinks(prometheus, month.period.to, month.outages, links).status();
 }
 
 // It adds nothing if it fails, because a check without its outages would seem to have been up.

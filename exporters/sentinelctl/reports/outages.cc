@@ -63,7 +63,7 @@ void ReadIntoView(const Series& series, ServiceView& view) {
   const std::string name = series.Label("__name__");
   const double value = series.last();
   Outage& outage = view.last;
-  view.queried = series.last_time();
+  view.queried = outage.reported = series.last_time();
   if (name == "ha_service_up") view.up = value;
   if (name == "ha_open_outage_seconds") view.open_seconds = value;
   if (name == "ha_open_outage_start_timestamp_seconds") view.open_start = value;
@@ -140,7 +140,7 @@ std::optional<Outage> OngoingOutageOf(const ServiceView& view, double clock_offs
   Outage open{view.last.service, view.last.scope, view.last.target};
   // The timestamp is exact however old the sample is. Older exporters have only the timestamp.
   open.start = view.open_start ? *view.open_start - clock_offset : view.queried - *view.open_seconds;
-  open.end = view.queried;
+  open.end = open.reported = view.queried;
   open.low_seconds = view.open_seconds.value_or(std::max(0.0, open.end - open.start));
   open.rto_seconds = view.last.rto_seconds;
   open.rpo_seconds = view.last.rpo_seconds;

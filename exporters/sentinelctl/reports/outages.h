@@ -40,9 +40,11 @@ struct Outage {
   bool was_down = true;         // If not, `start` and `end` are the time of the change.
   bool only_filtering = false;  // For DNS: names were resolved throughout, but not blocked.
   Change change = {};
-  std::vector<std::string> causes = {};  // "pg1: the disk is full"
-  bool has_paged = false;                // For a check. Only FindIncident() sets it.
-  bool lost_with_site = false;           // All servers of the service are on a site that was lost.
+  std::vector<std::string> causes = {};    // "pg1: the disk is full"
+  bool has_paged = false;                  // For a check. Only FindIncident() sets it.
+  bool lost_with_site = false;             // All servers of the service are on a site that was lost.
+  std::optional<double> link_failed = {};  // Set if the service had been behind a broken link from then until `start`.
+  double reported = 0;                     // A time at which Prometheus had this report.
 
   std::string Name() const { return ServiceName(service, scope); }
   double Seconds() const { return mid_seconds.value_or(low_seconds); }  // The best estimate.
