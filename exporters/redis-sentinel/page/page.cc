@@ -14,6 +14,10 @@ const Metric kResponding("redis_sentinel_answering_sentinels", Type::kGauge,
                          "deployment");
 const Metric kDeployment("redis_sentinel_deployment_info", Type::kGauge,
                          "The configured deployment to which the master belongs.", "master_name", "deployment");
+const Metric kHasRto(
+    "redis_sentinel_has_rto", Type::kGauge,
+    "Whether the master has Sentinels or objectives.rto. If not, ha_rto_objective_seconds only delays the page.",
+    "master_name");
 const Metric kUnwatchedMasters("redis_sentinel_unwatched_masters", Type::kGauge,
                                "Masters of the deployment that are not monitored because there are more than "
                                "200. Choose which with the key masters.",
@@ -120,6 +124,7 @@ void ExportDeployment(const Deployment& deployment, const Now& now, Samples& out
     ShowCauses("redis", snapshot.options.name, {{&kNoSentinel}}, out);
   for (auto& [name, set] : snapshot.sets) {
     out.Add(kDeployment, {set.nodes.master_name, snapshot.options.name}, 1);
+    out.Add(kHasRto, {set.nodes.master_name}, !HasNoRto(set.options));
     ShowSet(set, out);
     ExportSitesOfNodes(set, out);
   }

@@ -11,6 +11,9 @@ std::vector<Story> EventsOfDeployment(const Deployment& deployment, const Now& n
 
 inline const Renderer<Deployment> kDeploymentRenderer = {ExportDeployment, DescribeDeployment, EventsOfDeployment};
 
+// The default of objectives.rto is the time of a failover. Without Sentinel, it only decides when an outage pages.
+inline bool HasNoRto(const DeploymentOptions& options) { return options.standalone() && options.rto_follows_sentinels; }
+
 // The status report of one master. `sentinel_errors` explains why no Sentinel reports on it, and is otherwise empty.
 Report DescribeMaster(const SetSnapshot& set, const std::string& sentinel_errors);
 

@@ -363,6 +363,13 @@ std::vector<std::string> UnmetObjectives(const SetSnapshot& set) {
           std::string(kDownAfterTooLong.do_now)};
 }
 
+std::vector<Story> StoriesOf(const SetSnapshot& set, Service service, const std::string& why) {
+  ServiceOptions options = service.options();
+  if (HasNoRto(set.options)) options.rto_objective_seconds = -1;
+  service.Configure(std::move(options));
+  return service.Stories(why);
+}
+
 }  // namespace
 
 std::vector<Story> EventsOf(const SetSnapshot& set) {
@@ -370,10 +377,10 @@ std::vector<Story> EventsOf(const SetSnapshot& set) {
   std::string why = cause != nullptr ? InWords(set, {cause, set.nodes.announced}) : "";
   for (auto* causes : {&set.blocking_clients, &set.last_failure})
     if (why.empty() && !causes->empty() && causes->at(0).cause != nullptr) why = InWords(set, causes->at(0));
-  std::vector<Story> events = set.service.Stories(why);
+  std::vector<Story> events = StoriesOf(set, set.service, why);
   if (set.route != nullptr) {
     const std::vector<Found> causes = CausesOfRoute(set);
-    std::ranges::move(set.route->service().Stories(causes.empty() ? "" : InWords(set, causes.at(0))),
+    std::ranges::move(StoriesOf(set, set.route->service(), causes.empty() ? "" : InWords(set, causes.at(0))),
                       std::back_inserter(events));
   }
   std::ranges::move(set.incidents.Stories(set.nodes.master_name), std::back_inserter(events));

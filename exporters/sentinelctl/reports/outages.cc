@@ -24,6 +24,7 @@ struct ServiceView {
   std::map<std::string, Change> incidents = {};  // Events without a change of leader, by kind.
   std::map<std::string, Change> changes = {};    // The recent changes of the active server, by sequence number.
   bool changed_in_outage = false;
+  bool has_no_rto = false;
   std::optional<double> open_seconds = {};
   std::optional<double> open_start = {};
   std::optional<double> up = {};
@@ -74,6 +75,7 @@ void ReadIntoView(const Series& series, ServiceView& view) {
   if (name == "ha_last_outage_high_seconds") outage.high_seconds = value;
   if (name == "ha_last_outage_cause_info") outage.causes = {series.Label("is")};
   if (name == "ha_rto_objective_seconds") outage.rto_seconds = value;
+  if (name == "redis_sentinel_has_rto") view.has_no_rto = value == 0;
   if (name == "ha_rpo_objective_seconds") outage.rpo_seconds = value;
   if (name == "ha_last_failover_outage_seconds") view.changed_in_outage = true;
   if (name.ends_with("_last_failover_phase_seconds")) outage.change.phases.emplace_back(series.Label("phase"), value);
@@ -223,6 +225,8 @@ std::vector<Outage> OutagesByExporter(const std::vector<Series>& all) {
   std::vector<Outage> outages;
   for (auto& [key, view] : views) {
     const double offset = clock_offsets[view.last.target];
+    const auto master = views.find({view.last.target, "redis", view.last.scope});
+    if (master != views.end() && master->second.has_no_rto) view.last.rto_seconds.reset();
     SortPhases(view.last.change.phases);
     for (Outage& outage : PastEventsOf(view)) {
       for (double* time : {&outage.start, &outage.end, &outage.change.time}) *time -= offset;

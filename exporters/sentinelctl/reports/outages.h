@@ -64,7 +64,7 @@ inline constexpr char kClockOffsetQuery[] =
 // Selects the series that the functions below read.
 inline const std::string kOutageQuery =
     R"({__name__=~"ha_last_outage_.*|ha_last_failover_.*|ha_r[tp]o_objective_seconds|.+_last_failover_phase_seconds|)"
-    R"(postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up",)" +
+    R"(postgres_ha_last_incident_.+|ha_open_outage_.+|ha_change_.+|ha_service_up|redis_sentinel_has_rto",)" +
     std::string(kWithoutChecks) + "} or " + kClockOffsetQuery;
 
 // Returns what each exporter reports of each service: its last outage, an ongoing one, and changes without an outage

@@ -65,6 +65,22 @@ TEST(Standalone, SingleServerIsHealthyWithoutFailover) {
       ValueOf(servers.deployment, servers.end, R"(redis_sentinel_answering_sentinels{deployment="sessions"})")));
 }
 
+TEST(Standalone, MissesOnlyAnObjectiveThatWasSet) {
+  for (const bool has_rto : {true, false}) {
+    Servers servers({k1});
+    DeploymentOptions options = WithoutSentinel({k1});
+    options.rto_follows_sentinels = !has_rto;
+    servers.deployment.Configure(options);
+    servers.Run({{k1, MasterInfo()}});
+    for (int round = 0; round < 3; ++round) servers.Run({});
+    servers.Run({{k1, MasterInfo()}});
+    const auto is_missed = [](const Story& story) { return story.text.find("missed") != std::string::npos; };
+    EXPECT_EQ(std::ranges::any_of(servers.Status().events, is_missed), has_rto);
+    EXPECT_EQ(ValueOf(servers.deployment, servers.end, R"(redis_sentinel_has_rto{master_name="mymaster"})"),
+              has_rto ? 1 : 0);
+  }
+}
+
 TEST(Standalone, NoTextSpeaksOfSentinelsOrFailovers) {
   Servers servers({k1});
   const std::vector<std::map<std::string, Info>> course = {{{k1, WithoutReplicas()}},
