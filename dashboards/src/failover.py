@@ -2,7 +2,8 @@
 from grafana import (BLUE, BROKEN, CALM, EVENT, LEADS, ORANGE, UNKNOWN, Column, Json, Query, bars, dashboard, limits,
                      row, table, timeline, words)
 from budget import this_month
-from queries import DNS_ROUTES, SCOPE, active, changes, downtime, fresh, history, longest_outage, named, notable, once, works
+from queries import (DNS_ROUTES, SCOPE, active, changes, downtime, fresh, history, longest_outage, named, notable, once,
+                     without_broken_link, works)
 from shared import ANNOTATIONS, HISTORY, LINKS, STATE, TO_COMPONENTS, UP_DOWN, VARIABLES
 
 # These match whole services as users see them, not a single Pi-hole or a single site.
@@ -27,8 +28,10 @@ def costs() -> list[Json]:
     def share(cost: str, kind: str) -> str:
         return f"({cost}) / on (service, scope) group_left () {objective(kind)}"
 
-    longest = f"{longest_outage(WHOLE)} or {longest_outage(PUBLIC)} or {longest_outage(NAMES)}"
-    last = f"ha_last_failover_lost_seconds{{{SCOPE}}} and ha_last_failover_timestamp_seconds * 1000 >= $__from"
+    longest = f"{without_broken_link(longest_outage(WHOLE))} > 0 or {longest_outage(PUBLIC)} or {longest_outage(NAMES)}"
+    # The loss of a leader that was out of reach has no estimate.
+    last = f"""(ha_last_failover_lost_seconds{{{SCOPE}}} or ha_last_failover_lost_high_seconds{{{SCOPE}}})
+           and ha_last_failover_timestamp_seconds * 1000 >= $__from"""
     lost = f"""max by (service, scope) (max_over_time(({last})[$__range:1m])
            or label_replace({last}, "as_of", "now", "", "")
            or ha_change_lost_seconds{{{SCOPE}}} and ignoring (from, to, kind, exported_kind)
@@ -38,7 +41,8 @@ def costs() -> list[Json]:
         return f"max by (service, scope) (count_over_time(ha_service_up{{{match}}}[$__range:1m]) * 60)"
 
     def available(match: str) -> str:
-        return f"clamp_min(1 - {downtime(match)} / {watched(match)}, 0)"
+        down = without_broken_link(downtime(match)) if match == WHOLE else downtime(match)
+        return f"clamp_min(1 - {down} / {watched(match)}, 0)"
 
     all_ = (WHOLE, PUBLIC, NAMES)
     state = what(" or ".join(works(match, "service, scope") for match in all_))
@@ -80,7 +84,8 @@ def events() -> list[Json]:
 
     return [
         table("Failover events", """The latest ten changes of leader of each service within the time range. Failover: the
-              old leader failed; find out why. Switchover: it stepped down first. Unobserved: no exporter observed the change.""", (24, 7),
+              old leader failed; find out why. Switchover: it stepped down first. Unobserved: no exporter observed the change.
+              The downtime includes any time in which the old leader was behind a broken link.""", (24, 7),
               [Query(f"{changes('ha_change_timestamp_seconds', ', service, scope, from, to, kind')} * 1000"),
                Query(changes("ha_change_outage_seconds")), Query(changes("ha_change_lost_seconds"))],
               [Column("Value #A", "Time", 170, unit="dateTimeAsIso"), Column("service", "Service", 100, mappings=SERVICE),

@@ -248,6 +248,14 @@ def _just_ended(match: str) -> str:
       or {once(f"{seconds} and {overlaps}", by)}) > 0)"""
 
 
+def without_broken_link(seconds: str) -> str:
+    """An exporter beyond a broken link counts too much. If there was one in the range, this limits the seconds of each database to
+    the downtime that month.yml has counted."""
+    by, total = "service, scope", f'month:down_seconds{{service=~"postgres|redis", {SCOPE}}}'
+    return f"""min by ({by}) ({seconds} or label_replace({total} - min_over_time({total}[$__range:1m]), "as_of", "month", "", "")
+      and on () last_over_time(ALERTS{{alertname="SiteLinkDown"}}[$__range]))"""
+
+
 def longest_outage(match: str) -> str:
     """Returns the seconds of the longest outage that ended within the range or is still open. If the next outage ends
     less than a minute later, only that one may be counted."""

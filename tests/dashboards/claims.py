@@ -135,6 +135,8 @@ FAILOVER = {
         has("Monitored", MOVED, "PostgreSQL billing | ... | 92%", span=3900),
         has("", MOVED, "Users | UP | 2.83 min | 57% | ...", chosen={"scope": ["billing"]}),
         has("", "broken link", "PostgreSQL billing | UP | - | - | - | - | 100.000% | *", "Redis sessions | UP | 8 s | 80% | - | - | 99.* | *"),
+        has("", "lost after its link", "PostgreSQL billing | UP | 45 s | * | 5 min | * | 9*% | *",
+            "Redis sessions | UP | - | - | - | - | 100.000% | *"),
         has("", "absent witness", "PostgreSQL billing | UP | 5.83 min | * | - | - | 7*% | *", "Redis sessions | UP | 10 min | ..."),
         has("", "brief outages, two exporters", "PostgreSQL billing | UP | 2 s | ...", "Redis sessions | UP | 45 s | ..."),
         has("", "brief outages", "PostgreSQL billing | UP | - | ...", "Redis sessions | UP | 45 s | ...", span=540),

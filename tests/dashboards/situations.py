@@ -139,6 +139,18 @@ def broken_link():
     return [south, north]
 
 
+def lost_after_link():
+    """Both databases are out of reach for five minutes. PostgreSQL's site is lost for the last 45 s, and its standby promoted."""
+    one = Situation()
+    one.alert("SiteLinkDown", "P1", "site", target_site=NORTH)
+    for service, seconds in ((BILLING, 45), (SESSIONS, 0)):
+        one.outage(-700, 300, **service)
+        one.series.append(("month:down_seconds", service, lambda t, seconds=seconds: seconds * (t >= -400)))
+    one.set("ha_last_failover_timestamp_seconds", -400, **BILLING)
+    one.add("ha_last_failover_lost_high_seconds", 300, **BILLING)
+    return [one]
+
+
 def absent_witness():
     """The north exporters fail together with both databases. That of PostgreSQL returns only after the outage, and that of
     Redis in time to see its last four minutes."""
@@ -326,7 +338,7 @@ SITUATIONS = {
     "outage and danger": lambda: with_levels(postgres="outage", redis="danger"),
     "defect and note": lambda: with_levels(postgres="defect", redis="note"),
     "disputed outage": lambda: with_levels(Situation(NORTH), postgres="outage", redis="danger"),
-    "same addresses": same_addresses,
+    "same addresses": same_addresses, "lost after its link": lost_after_link,
     "often down": often_down, "often down, disputed": lambda: often_down(Situation(NORTH)), "failing often": failing_often,
     "routes often down": lambda: between_outages("outage", RedisOftenDown=[REDIS_ROUTE], PiholesOftenDown=[DNS_ROUTE]),
 }

@@ -14,7 +14,7 @@ from rules import metrics_of  # noqa: E402
 UIDS = ["sentinel-ha-overview", "sentinel-failover", "sentinel-component-health"]
 # These series come from Prometheus itself, its rules, and node_exporter.
 OTHERS = {"up", "ALERTS", "ALERTS_FOR_STATE", "sentinel:links", "month:seconds", "month:budget_seconds", "month:target_ratio",
-          "prometheus_build_info", "node_filesystem_avail_bytes",
+          "month:down_seconds", "prometheus_build_info", "node_filesystem_avail_bytes",
           "node_filesystem_size_bytes", "node_memory_MemAvailable_bytes", "node_memory_MemTotal_bytes"}
 # Series of postgres_exporter and redis_exporter, which /probe also serves.
 STANDARD = dict.fromkeys(("pg_stat_database_xact_commit", "pg_stat_database_xact_rollback", "pg_stat_database_blks_hit",
