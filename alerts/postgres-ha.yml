@@ -804,6 +804,86 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.
+      - record: postgres:site_lost_timestamp_seconds
+        expr: >-
+          (
+            0 * last_over_time(postgres:behind_link[1m])
+            + on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+              (
+                (
+                  ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) label_join(
+                postgres:unreached_sites and present_over_time(postgres:unreached_sites[89s])
+                and (postgres:site_up:fresh and present_over_time(postgres:site_up:fresh[89s])) == 0,
+                "scope", "", "target_site"
+              )
+            )
+          )
+          or last_over_time(postgres:site_lost_timestamp_seconds[5m]) > time() - 86400
+
+      # An outage that already exceeds the objective. Only writes have an objective. The read port is down after every
+      # failover in a cluster of two, which PostgresReadRouteDown reports. Thresholds: postgres:same_failure_seconds = 15.
+      - record: postgres:overdue_outage_seconds
+        expr: >-
+          (
+            (
+              min by (namespace, env, environment, team, service, scope) (
+                (
+                  (
+                    (
+                      ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                      and present_over_time(ha_open_outage_seconds[89s])
+                    )
+                    - (
+                      (
+                        max by (namespace, env, environment, team, scope) (
+                          postgres:site_lost_timestamp_seconds
+                          and present_over_time(postgres:site_lost_timestamp_seconds[89s])
+                        )
+                        - on (namespace, env, environment, team, scope) group_right () (
+                          (
+                            ha_open_outage_start_timestamp_seconds{exported_service=""}
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        )
+                      ) > 15
+                    )
+                  ) >= 0
+                )
+                or (
+                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
+              )
+              and (
+                max by (namespace, env, environment, team, service, scope) (
+                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
+                ) == 0
+              )
+            )
+            > max by (namespace, env, environment, team, service, scope) (
+              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
+            )
+          )
+          unless on (namespace, env, environment, team, scope) (
+            postgres:behind_link and present_over_time(postgres:behind_link[89s])
+          )
+
+  - name: postgres-ha-2
+    interval: 5s
+    rules:
       # The other alerts on outages mean that the exporter's own requests fail. Here they succeed. Thresholds:
       # postgres:blocked_clients_seconds = 60.
       - alert: PostgresClientsBlocked
@@ -854,30 +934,6 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.pg_cluster }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      # An outage that already exceeds the objective. Only writes have an objective. The read port is down after every
-      # failover in a cluster of two, which PostgresReadRouteDown reports.
-      - record: postgres:overdue_outage_seconds
-        expr: >-
-          (
-            (
-              min by (namespace, env, environment, team, service, scope) (
-                ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                and present_over_time(ha_open_outage_seconds[89s])
-              )
-              and (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 0
-              )
-            )
-            > max by (namespace, env, environment, team, service, scope) (
-              ha_rto_objective_seconds{service=~"postgres|postgres_rw",exported_service=""}
-            )
-          )
-          unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and present_over_time(postgres:behind_link[89s])
-          )
 
   - name: postgres-ha-normal
     interval: 15s
@@ -2379,12 +2435,37 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: postgres:event_window_seconds = 3600, postgres:freshness_seconds = 90.
+      # outage. Thresholds: postgres:same_failure_seconds = 15, postgres:event_window_seconds = 3600,
+      # postgres:freshness_seconds = 90.
       - record: postgres:last_outage_low_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             (
-              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+              (
+                (
+                  (
+                    ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+                    - (
+                      (
+                        max by (namespace, env, environment, team, scope) (
+                          last_over_time(postgres:site_lost_timestamp_seconds[1m])
+                        )
+                        - on (namespace, env, environment, team, scope) group_right () (
+                          (
+                            ha_last_outage_start_timestamp_seconds{exported_service=""}
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                        )
+                      ) > 15
+                    )
+                  ) >= 0
+                )
+                or ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""}
+              )
               and (
                 (
                   time()
@@ -2446,18 +2527,39 @@ groups:
             (
               (
                 (
-                  ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
+                  (
+                    ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
                 )
-                or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+                <= on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    (
+                      max_over_time(postgres:behind_link[65m])
+                      and on (namespace, env, environment, team) last_over_time(postgres:unreached_sites[65m])
+                      unless (
+                        max_over_time(postgres:behind_link[65m])
+                        < last_over_time(postgres:site_lost_timestamp_seconds[1m]) + 180
+                      )
+                    ) + 90
+                  )
               )
-              <= on (namespace, env, environment, team, scope) group_left ()
-                max by (namespace, env, environment, team, scope) (max_over_time(postgres:behind_link[65m]) + 90)
+              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
             )
-            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+            or (
+              ha_last_outage_low_seconds{service=~"postgres.*",exported_service=""} > 90
+              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[1d])
+              and on (namespace, env, environment, team, service, scope) (
+                count by (namespace, env, environment, team, service, scope) (ha_look_interval_seconds{exported_service=""})
+                > 1
+              )
+              unless on (namespace, env, environment, team, service, scope)
+                max_over_time(ha_open_outage_seconds{service=~"postgres.*",exported_service=""}[65m])
+            )
           )
 
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped. Only

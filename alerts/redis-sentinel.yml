@@ -747,14 +747,66 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # An outage that already exceeds the objective.
+      # When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.
+      - record: redis:site_lost_timestamp_seconds
+        expr: >-
+          (
+            0 * last_over_time(redis:behind_link[1m])
+            + on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
+              (
+                (
+                  ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+                  - on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                    )
+                )
+                or ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+              )
+              and on (namespace, env, environment, team, scope) label_join(
+                redis:unreached_sites and present_over_time(redis:unreached_sites[89s])
+                and (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 0,
+                "scope", "", "target_site"
+              )
+            )
+          )
+          or last_over_time(redis:site_lost_timestamp_seconds[5m]) > time() - 86400
+
+      # An outage that already exceeds the objective. Thresholds: redis:same_failure_seconds = 15.
       - record: redis:overdue_outage_seconds
         expr: >-
           (
             (
               min by (namespace, env, environment, team, service, scope) (
-                ha_open_outage_seconds{service="redis",exported_service=""}
-                and present_over_time(ha_open_outage_seconds[89s])
+                (
+                  (
+                    (
+                      ha_open_outage_seconds{service="redis",exported_service=""}
+                      and present_over_time(ha_open_outage_seconds[89s])
+                    )
+                    - (
+                      (
+                        max by (namespace, env, environment, team, scope) (
+                          redis:site_lost_timestamp_seconds and present_over_time(redis:site_lost_timestamp_seconds[89s])
+                        )
+                        - on (namespace, env, environment, team, scope) group_right () (
+                          (
+                            ha_open_outage_start_timestamp_seconds{exported_service=""}
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        )
+                      ) > 15
+                    )
+                  ) >= 0
+                )
+                or (
+                  ha_open_outage_seconds{service="redis",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
+                )
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
@@ -2317,12 +2369,36 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
-      # outage. Thresholds: redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
+      # outage. Thresholds: redis:same_failure_seconds = 15, redis:event_window_seconds = 3600, redis:freshness_seconds = 90.
       - record: redis:last_outage_low_seconds
         expr: >-
           min by (namespace, env, environment, team, service, scope) (
             (
-              ha_last_outage_low_seconds{service="redis",exported_service=""}
+              (
+                (
+                  (
+                    ha_last_outage_low_seconds{service="redis",exported_service=""}
+                    - (
+                      (
+                        max by (namespace, env, environment, team, scope) (
+                          last_over_time(redis:site_lost_timestamp_seconds[1m])
+                        )
+                        - on (namespace, env, environment, team, scope) group_right () (
+                          (
+                            ha_last_outage_start_timestamp_seconds{exported_service=""}
+                            - on (namespace, env, environment, team, job, instance) group_left ()
+                              max by (namespace, env, environment, team, job, instance) (
+                                sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                              )
+                          )
+                          or ha_last_outage_start_timestamp_seconds{exported_service=""}
+                        )
+                      ) > 15
+                    )
+                  ) >= 0
+                )
+                or ha_last_outage_low_seconds{service="redis",exported_service=""}
+              )
               and (
                 (
                   time()
@@ -2384,18 +2460,38 @@ groups:
             (
               (
                 (
-                  ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                  - on (namespace, env, environment, team, job, instance) group_left ()
-                    max by (namespace, env, environment, team, job, instance) (
-                      sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                    )
+                  (
+                    ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                    - on (namespace, env, environment, team, job, instance) group_left ()
+                      max by (namespace, env, environment, team, job, instance) (
+                        sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                      )
+                  )
+                  or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
                 )
-                or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+                <= on (namespace, env, environment, team, scope) group_left ()
+                  max by (namespace, env, environment, team, scope) (
+                    (
+                      max_over_time(redis:behind_link[65m])
+                      and on (namespace, env, environment, team) last_over_time(redis:unreached_sites[65m])
+                      unless (
+                        max_over_time(redis:behind_link[65m]) < last_over_time(redis:site_lost_timestamp_seconds[1m]) + 180
+                      )
+                    ) + 90
+                  )
               )
-              <= on (namespace, env, environment, team, scope) group_left ()
-                max by (namespace, env, environment, team, scope) (max_over_time(redis:behind_link[65m]) + 90)
+              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
             )
-            and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[65m])
+            or (
+              ha_last_outage_low_seconds{service="redis",exported_service=""} > 90
+              and on (namespace, env, environment, team) last_over_time(ALERTS{alertname="SiteLinkDown"}[1d])
+              and on (namespace, env, environment, team, service, scope) (
+                count by (namespace, env, environment, team, service, scope) (ha_look_interval_seconds{exported_service=""})
+                > 1
+              )
+              unless on (namespace, env, environment, team, service, scope)
+                max_over_time(ha_open_outage_seconds{service="redis",exported_service=""}[65m])
+            )
           )
 
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
@@ -2491,17 +2587,21 @@ groups:
       - alert: RedisRtoMissed
         expr: >-
           (
-            (redis:overdue_outage_seconds and present_over_time(redis:overdue_outage_seconds[89s]))
-            or (
-              (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
-              > max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="redis",exported_service=""}
+            (
+              (redis:overdue_outage_seconds and present_over_time(redis:overdue_outage_seconds[89s]))
+              or (
+                (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
+                > max by (namespace, env, environment, team, service, scope) (
+                  ha_rto_objective_seconds{service="redis",exported_service=""}
+                )
+              )
+              or (
+                max_over_time(redis:reportable_outage_seconds[1h])
+                and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
               )
             )
-            or (
-              max_over_time(redis:reportable_outage_seconds[1h])
-              and time() - max_over_time(redis:missed_outage_end_timestamp_seconds[1h]) < 3600
-            )
+            unless on (namespace, env, environment, team, scope)
+              label_join(last_over_time(redis_sentinel_has_rto[65m]) == 0, "scope", "", "master_name")
           )
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (

@@ -34,6 +34,7 @@ _PASSED = f"site_check_last_success_timestamp_seconds{{{_OWN}}}"
 # A check proves that the link works only if it passed this long after another request went unanswered.
 _CHECK_MARGIN_SECONDS = 15
 _OUTAGE_MARGIN_SECONDS = 2
+_SITE_DOWN_WITHIN_SECONDS = 180  # For so long a lost site may pass for one behind a broken link.
 _BY_OBSERVER = "max by (job, instance, target_site)"
 _CHECKS_RESPOND = f"""(
     fresh(site_check_failure_info{{{_OWN},reason!~"{_NO_RESPONSE}"}})
@@ -110,12 +111,49 @@ def behind_link(service: str, silent: str) -> list[Rule]:
                 )""")]
 
 
-def last_outage_behind_link(service: str, match: str) -> str:
-    """The services whose last outage was behind a broken link until its end."""
+def site_loss(service: str) -> list[Rule]:
+    """Records SERVICE:site_lost_timestamp_seconds."""
+    name = f"{service}:site_lost_timestamp_seconds"
+    margin = threshold(f"{service}:same_failure_seconds", 15, "How far apart two exporters may date one failure.")
+    return [margin, record(
+        name,
+        why="When the site failed behind whose link the service was. Its downtime begins only then. The value stays for a day.",
+        expr=f"""
+            0 * last_over_time({service}:behind_link[1m]) + on () group_left () max(
+              true_time(ha_open_outage_start_timestamp_seconds{{service="site"}})
+              and on (scope) label_join({service}:unreached_sites and {service}:site_up:fresh == 0, "scope", "", "target_site"))
+            or last_over_time({name}[5m]) > time() - 86400""")]
+
+
+def since_site_loss(service: str, seconds: str, start: str, lost: str) -> str:
+    """Shortens each exporter's outage to the time since `lost`, if that lies within it."""
+    hidden = f"({lost} - on (scope) group_right () true_time({start}) > scalar({service}:same_failure_seconds))"
+    return f"({seconds} - {hidden} >= 0 or {seconds})"
+
+
+def hidden_until(service: str, window: str) -> str:
+    """When the service was last behind a broken link, unless that ended with the loss of its site."""
+    last = f"max_over_time({service}:behind_link[{window}])"
     return f"""(
-        true_time(ha_last_outage_end_timestamp_seconds{{{match}}})
-        <= on (scope) group_left () max_over_time({service}:behind_link[65m]) + scalar({service}:freshness_seconds)
-        and on () last_over_time({LINK_DOWN}[65m]))"""
+        {last} and on () last_over_time({service}:unreached_sites[{window}])
+        unless {last} < last_over_time({service}:site_lost_timestamp_seconds[1m]) + {_SITE_DOWN_WITHIN_SECONDS})"""
+
+
+def last_outage_behind_link(service: str, match: str) -> str:
+    """The services whose last outage was behind a broken link until its end, or is only known from an exporter beyond that link.
+    The Prometheus beside that exporter has seen which part of it was downtime."""
+    return f"""(
+        (
+          true_time(ha_last_outage_end_timestamp_seconds{{{match}}})
+          <= on (scope) group_left () {hidden_until(service, "65m")} + scalar({service}:freshness_seconds)
+          and on () last_over_time({LINK_DOWN}[65m])
+        )
+        or (
+          ha_last_outage_low_seconds{{{match}}} > scalar({service}:freshness_seconds)
+          and on () last_over_time({LINK_DOWN}[1d])
+          and on (service, scope) count by (service, scope) (ha_look_interval_seconds) > 1
+          unless on (service, scope) max_over_time(ha_open_outage_seconds{{{match}}}[65m])
+        ))"""
 
 
 def targets_on_silent_sites(job: str) -> str:

@@ -3,7 +3,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from between_sites import last_outage_behind_link, targets_on_silent_sites
+from between_sites import last_outage_behind_link, since_site_loss, site_loss, targets_on_silent_sites
 from rule import FAILOVER, HEALTH, OVERVIEW, P1, P2, Alert, Named, Rule, RuleFile, Threshold, alert, define, record, threshold
 
 # The time of day, where an alert's value is how long ago it was: mails are read later.
@@ -276,12 +276,13 @@ def open_outage(prefix: str, match: str) -> list[Rule]:
                 and on (service, scope) {prefix}:service_up:fresh == 0""")]
 
 
-def reported_outage(prefix: str, match: str) -> Named:
+def reported_outage(prefix: str, match: str, seconds: str = "") -> Named:
     """As `open_outage`, for alerts that can wait until an older exporter reports the end of the outage."""
+    seconds = seconds or f"fresh(ha_open_outage_seconds{{{match}}})"
     return define(
         f"{prefix}:reported_outage_seconds:fresh",
         expr=f"""
-            min by (service, scope) (fresh(ha_open_outage_seconds{{{match}}}))
+            min by (service, scope) ({seconds})
             and on (service, scope) max by (service, scope) (fresh(ha_service_up{{{match}}})) == 0""")
 
 
@@ -308,9 +309,15 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
     too_long = f"{prefix}:reportable_outage_seconds%s > on (service, scope) {prefix}:rto_objective_seconds"
     overdue = f"{prefix}:overdue_outage_seconds"
     open_too_long = f"{prefix}:reported_outage_seconds:fresh > on (service, scope) {prefix}:rto_objective_seconds"
+    low, open_seconds = f"ha_last_outage_low_seconds{{{match}}}", f"fresh(ha_open_outage_seconds{{{match}}})"
+    if spans_sites:
+        lost = f"{prefix}:site_lost_timestamp_seconds"
+        low = since_site_loss(prefix, low, "ha_last_outage_start_timestamp_seconds", f"last_over_time({lost}[1m])")
+        open_seconds = since_site_loss(prefix, open_seconds, "ha_open_outage_start_timestamp_seconds", lost)
     return [
         start_time(prefix, job),
-        reported_outage(prefix, match),
+        *(site_loss(prefix) if spans_sites else []),
+        reported_outage(prefix, match, open_seconds),
         record(overdue, f"{open_too_long} unless on (scope) {prefix}:behind_link", stays_true=True,
                why="An outage that already exceeds the objective.") if spans_sites else define(overdue, open_too_long),
         record(
@@ -321,7 +328,7 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
             expr=f"""
                 min by (service, scope) (
                   (
-                    ha_last_outage_low_seconds{{{match}}}
+                    {low}
                     and time() - true_time(ha_last_outage_end_timestamp_seconds)
                       < scalar({prefix}:event_window_seconds)
                   )

@@ -915,7 +915,9 @@ RULES: list[Rule] = [
     *last_outage("redis", "redis-sentinel", 'service="redis"', spans_sites=True),
     alert(
         "RedisRtoMissed", P2, labels={"master_name": "{{ $labels.scope }}"},
-        expr=rto_missed("redis"),
+        expr=f"""
+            {rto_missed("redis")}
+            unless on (scope) label_join(last_over_time(redis_sentinel_has_rto[65m]) == 0, "scope", "", "master_name")""",
         summary="""
             {{ $labels.scope }}: no writable master for at least {{ $value | humanizeDuration }}, longer than the
             objective""",

@@ -252,6 +252,25 @@ tests:
         expr: 'count by (scope) (ALERTS{alertname="RedisRtoMissed",alertstate="firing"})'
         exp_samples: [{labels: '{scope="a"}', value: 1}]
 
+  - name: "RedisRtoMissed: a has neither Sentinel nor an objective of its own, and still pages; b has an objective"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_has_rto{master_name="a"}', values: 0x20}
+      - {series: 'redis_sentinel_has_rto{master_name="b"}', values: 1x20}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="a"}', values: 10x20}
+      - {series: 'ha_service_up{service="redis",scope="a"}', values: 0x20}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="a"}', values: 5+15x20}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="b"}', values: 10x20}
+      - {series: 'ha_service_up{service="redis",scope="b"}', values: 0x20}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="b"}', values: 5+15x20}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: 'count by (scope) (ALERTS{alertname="RedisRtoMissed"})'
+        exp_samples: [{labels: '{scope="b"}', value: 1}]
+      - eval_time: 3m
+        expr: 'count(ALERTS{alertname="RedisNoMaster"})'
+        exp_samples: [{labels: '{}', value: 2}]
+
   - name: "RedisRtoMissed: one that is open; another observer that sees it work is believed, a
       missing verdict is not"
     interval: 1m
