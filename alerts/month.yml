@@ -26,6 +26,9 @@ groups:
       - record: month:target_ratio
         expr: vector(0.999)
 
+  - name: month-2
+    interval: 1m
+    rules:
       - record: month:number
         expr: month()
 
@@ -37,16 +40,149 @@ groups:
           )
           or (ha_service_up{service=~"site|dns",scope="all",exported_service=""} and present_over_time(ha_service_up[89s]))
 
+      # The outages that are too young to tell from a broken link. They are counted at the next evaluation. Thresholds:
+      # month:link_check_seconds = 45.
       - record: month:counted_seconds
         expr: >-
-          ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
-          or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+          (
+            last_over_time(month:counted_seconds[1d] offset 1s)
+            and (
+              ha_open_outage_seconds{service=~"postgres|redis",exported_service=""} < 45
+              and on (namespace, env, environment, team) ha_service_up{service="site",exported_service=""}
+            )
+          )
+          or (
+            ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
+            or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+          )
 
-      # The downtime since the last evaluation. A counter that fell was reset. A leader behind a broken link is not known to
-      # be down.
+      - record: month:counted_timestamp_seconds
+        expr: >-
+          time()
+          + (
+            0
+            * (
+              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
+              or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+            )
+          )
+
+      - record: month:master_site
+        expr: >-
+          group by (namespace, env, environment, team, service, scope, target_site) (
+            ha_holder_info{service="redis",exported_service=""}
+            and on (namespace, env, environment, team, job, instance, service, scope, holder) (
+              ha_active{exported_service=""} == 1
+            )
+          )
+          or on (namespace, env, environment, team, service, scope) (
+            last_over_time(month:master_site[1d] offset 1s)
+            and on (namespace, env, environment, team, service, scope) ha_look_interval_seconds{exported_service=""}
+          )
+
+      # The databases whose active server was on a site from which nothing arrived, at some time since the last evaluation.
+      # For an exporter that has seen no leader since its start, it may be on any site. Thresholds:
+      # month:exporter_start_seconds = 120.
+      - record: month:cut_off
+        expr: >-
+          group by (namespace, env, environment, team, service, scope, target_site) (
+            label_join(last_over_time(ha_cause_info{cause="site_silent",exported_service=""}[90s]), "target_site", "", "who")
+            or (
+              month:master_site
+              unless on (namespace, env, environment, team, scope, target_site) label_join(
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, master_name, node) min_over_time(redis_sentinel_node_up[90s]) == 1,
+                "scope", "", "master_name"
+              )
+            )
+            or (
+              label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+              * on (namespace, env, environment, team, job, instance, scope) group_left (service)
+                topk by (namespace, env, environment, team, job, instance, scope) (
+                  1,
+                  last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[75s]) + 120
+                  >= on (namespace, env, environment, team, job, instance) group_left ()
+                    max by (namespace, env, environment, team, job, instance) (
+                      sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
+                    )
+                )
+            )
+          )
+          and on (namespace, env, environment, team, target_site) (
+            last_over_time(
+              site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}[90s]
+            )
+            or ALERTS{alertname="SiteLinkDown"}
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            min_over_time(site_check_up{check!="public",check!="provider"}[90s]) == 1 and site_check_up
+            and site_check_up offset 1m
+          )
+
+      # The downtime since the last evaluation. A counter that fell was reset. A database behind a broken link is down only
+      # from the loss of its site, unless it has failed over. The outages that are too young to tell from a broken link. They
+      # are counted at the next evaluation. How much longer another exporter was scraped. It has already counted the downtime
+      # of that period. Thresholds: month:link_check_seconds = 45.
       - record: month:growth_seconds
         expr: >-
           (
+            (
+              (
+                (
+                  (
+                    (
+                      (
+                        ha_open_outage_start_timestamp_seconds{exported_service=""}
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or ha_open_outage_start_timestamp_seconds{exported_service=""}
+                    )
+                    + ha_open_outage_seconds{exported_service=""}
+                  )
+                  or (
+                    (
+                      ha_last_outage_end_timestamp_seconds{exported_service=""}
+                      - on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                        )
+                    )
+                    or ha_last_outage_end_timestamp_seconds{exported_service=""}
+                  )
+                )
+                - on (namespace, env, environment, team, service, scope) group_left ()
+                  max by (namespace, env, environment, team, service, scope) (
+                    last_over_time(month:cut_off[90s])
+                    * on (namespace, env, environment, team, target_site) group_left ()
+                      max by (namespace, env, environment, team, target_site) (
+                        label_join(
+                          (
+                            (
+                              ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+                              - on (namespace, env, environment, team, job, instance) group_left ()
+                                max by (namespace, env, environment, team, job, instance) (
+                                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                                )
+                            )
+                            or ha_open_outage_start_timestamp_seconds{service="site",exported_service=""}
+                          )
+                          unless ha_open_outage_start_timestamp_seconds{service="site",exported_service=""} offset 1m,
+                          "target_site", "", "scope"
+                        )
+                      )
+                  )
+              ) > 0
+            )
+            and month:growth_seconds offset 1m == 0
+            unless (
+              ha_open_outage_seconds{service=~"postgres|redis",exported_service=""} < 45
+              and on (namespace, env, environment, team) ha_service_up{service="site",exported_service=""}
+            )
+          )
+          or (
             (
               0
               * (
@@ -54,21 +190,86 @@ groups:
                 or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
               )
             )
-            and on (namespace, env, environment, team, job, instance, service, scope) (
-              label_replace(
-                last_over_time(ha_cause_info{cause="site_silent",exported_service=""}[2m]),
-                "target_site", "$1", "who", "(.+)"
+            and on (namespace, env, environment, team, service, scope) (
+              group by (namespace, env, environment, team, service, scope, target_site) (
+                label_join(
+                  last_over_time(ha_cause_info{cause="site_silent",exported_service=""}[90s]),
+                  "target_site", "", "who"
+                )
+                or (
+                  month:master_site
+                  unless on (namespace, env, environment, team, scope, target_site) label_join(
+                    redis_sentinel_node_site_info
+                    and on (namespace, env, environment, team, master_name, node) (
+                      min_over_time(redis_sentinel_node_up[90s]) == 1
+                    ),
+                    "scope", "", "master_name"
+                  )
+                )
+                or (
+                  label_join(postgres_ha_member_up, "scope", "", "pg_cluster")
+                  * on (namespace, env, environment, team, job, instance, scope) group_left (service)
+                    topk by (namespace, env, environment, team, job, instance, scope) (
+                      1,
+                      last_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[75s]) + 120
+                      >= on (namespace, env, environment, team, job, instance) group_left ()
+                        max by (namespace, env, environment, team, job, instance) (
+                          sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds
+                        )
+                    )
+                )
               )
-              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-              unless on (namespace, env, environment, team, target_site)
-                label_replace(ha_service_up{service="site",exported_service=""} == 0, "target_site", "$1", "scope", "(.+)")
+              and on (namespace, env, environment, team, target_site) (
+                last_over_time(
+                  site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}[90s]
+                )
+                or ALERTS{alertname="SiteLinkDown"}
+              )
+              unless on (namespace, env, environment, team, target_site) (
+                min_over_time(site_check_up{check!="public",check!="provider"}[90s]) == 1 and site_check_up
+                and site_check_up offset 1m
+              )
+              unless on (namespace, env, environment, team, target_site) label_join(
+                min_over_time(ha_service_up{service="site",exported_service=""}[2m]) == 0,
+                "target_site", "", "scope"
+              )
             )
+            unless on (namespace, env, environment, team, service, scope) (
+              ha_failovers_total{kind!="unseen",exported_kind!="unseen",exported_service=""}
+              > ha_failovers_total{exported_service=""} offset 1m
+            )
+          )
+          or clamp_min(
+            (
+              ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
+              or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+            )
+            - last_over_time(month:counted_seconds[1d] offset 1s)
+            - (
+              (
+                max by (namespace, env, environment, team, service, scope) (
+                  last_over_time(month:counted_timestamp_seconds[1d] offset 1s)
+                )
+                - on (namespace, env, environment, team, service, scope) group_right ()
+                  last_over_time(month:counted_timestamp_seconds[1d] offset 1s)
+              ) > 0
+            ),
+            0
           )
           or (
             (
               (
-                ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
-                or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+                (
+                  last_over_time(month:counted_seconds[1d] offset 1s)
+                  and (
+                    ha_open_outage_seconds{service=~"postgres|redis",exported_service=""} < 45
+                    and on (namespace, env, environment, team) ha_service_up{service="site",exported_service=""}
+                  )
+                )
+                or (
+                  ha_unavailable_seconds_total{service=~"postgres|postgres_clients|redis",exported_service=""}
+                  or ha_unavailable_seconds_total{service=~"site|dns",scope="all",exported_service=""}
+                )
               )
               - last_over_time(month:counted_seconds[1d] offset 1s)
             ) >= 0

@@ -114,6 +114,7 @@ checks(incidents_everywhere all_rules COMMAND ${idle} ${tests}/incidents/evaluat
 checks(incidents_aftermath all_rules COMMAND ${idle} ${tests}/incidents/aftermath)
 checks(incidents_plain_route all_rules COMMAND ${idle} ${tests}/incidents/evaluate --plain-route)
 checks(sentinelctl_victoria_metrics release COMMAND ${tests}/exporters/sentinelctl/victoria_metrics_test ${PROJECT_BINARY_DIR})
+checks(month_links all_rules COMMAND ${idle} ${tests}/month/links)
 checks(month_delayed all_rules COMMAND ${idle} ${tests}/month/rules --delayed 1 2 3)
 checks(month_mistakes all_rules COMMAND ${idle} ${tests}/month/rules --mistakes)
 

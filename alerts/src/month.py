@@ -20,6 +20,8 @@ SAME = "on (service, scope)"
 # The services as users meet them: neither a single Pi-hole nor a single site. A blocked application has a sum of its
 # own, so that the sum of `postgres` remains the time without a leader.
 WHOLE = ('{service=~"postgres|postgres_clients|redis"}', '{service=~"site|dns",scope="all"}')
+OWN_CHECKS = 'check!="public",check!="provider"'
+SITE_OUTAGE = 'ha_open_outage_start_timestamp_seconds{service="site"}'
 
 
 def before(series: str) -> str:
@@ -32,6 +34,10 @@ def changed(kind: str) -> str:
     """Services that changed their leader so lately that the outage of it was not settled yet."""
     counters = (f'ha_failovers_total{{{label}="{kind}"}}' for label in ("kind", "exported_kind"))  # A target may have a `kind`.
     return f"max {BY} ({' or '.join(f'{one} - min_over_time({one}[20m])' for one in counters)}) > 0"
+
+
+def of_site(series: str, label: str = "scope") -> str:
+    return f'label_join({series}, "target_site", "", "{label}")'
 
 
 def called(name: str, series: str) -> str:
@@ -49,25 +55,78 @@ RULES: list[Rule] = [
     freshness("month", recorded=True),
     threshold("month:step_seconds", 60, "How often month.yml is evaluated. Change it only with that interval.", recorded=True),
     threshold("month:target_ratio", 0.999, "The share of a month in which each service has to be up.", recorded=True),
+    threshold("month:link_check_seconds", 45, "How long site-probe's checks of a site may need to notice a broken link."),
+    threshold("month:exporter_start_seconds", 120, "An outage that begins this soon after an exporter's start has preceded it."),
     define("month:number", "month()", recorded=True),
 
     # What each exporter counted.
 
     define("month:watching", "\nor ".join(f"fresh(ha_service_up{match})" for match in WHOLE), recorded=True),
-    define("month:counted_seconds", "\nor ".join(f"ha_unavailable_seconds_total{match}" for match in WHOLE), recorded=True),
+    define("month:reported_seconds", "\nor ".join(f"ha_unavailable_seconds_total{match}" for match in WHOLE)),
+    define(
+        "month:undecided",
+        why="The outages that are too young to tell from a broken link. They are counted at the next evaluation.",
+        expr="""
+            ha_open_outage_seconds{service=~"postgres|redis"} < scalar(month:link_check_seconds)
+            and on () ha_service_up{service="site"}"""),
+    define(
+        "month:counted_seconds", f"{before('month:counted_seconds')} and month:undecided or month:reported_seconds", recorded=True),
+    record("month:counted_timestamp_seconds", "time() + 0 * month:reported_seconds"),
+    define(
+        "month:absent_seconds",
+        why="How much longer another exporter was scraped. It has already counted the downtime of that period.",
+        expr=f"""
+            max {BY} ({before("month:counted_timestamp_seconds")})
+            - {SAME} group_right () {before("month:counted_timestamp_seconds")}"""),
+    record(
+        "month:master_site",
+        expr=f"""
+            group by (service, scope, target_site) (
+              ha_holder_info{{service="redis"}} and on (job, instance, service, scope, holder) ha_active == 1)
+            or {SAME} {before("month:master_site")} and {SAME} ha_look_interval_seconds"""),
+    define(
+        "month:cut_off",
+        why="""
+            The databases whose active server was on a site from which nothing arrived, at some time since the last evaluation. For an
+            exporter that has seen no leader since its start, it may be on any site.""",
+        expr=f"""
+            group by (service, scope, target_site) (
+              {of_site('last_over_time(ha_cause_info{cause="site_silent"}[90s])', "who")}
+              or month:master_site unless on (scope, target_site) label_join(
+                redis_sentinel_node_site_info and on (master_name, node) min_over_time(redis_sentinel_node_up[90s]) == 1,
+                "scope", "", "master_name")
+              or label_join(postgres_ha_member_up, "scope", "", "pg_cluster") * on (job, instance, scope) group_left (service) (
+                last_over_time(ha_open_outage_seconds{{service="postgres"}}[75s]) + scalar(month:exporter_start_seconds)
+                >= on (job, instance) group_left () sentinel_exporter_time_seconds - sentinel_exporter_start_time_seconds))
+            and on (target_site) (
+              last_over_time(site_check_failure_info{{{OWN_CHECKS},reason=~"connect_timeout|unreachable"}}[90s]) or {LINK_DOWN})
+            unless on (target_site) (
+              min_over_time(site_check_up{{{OWN_CHECKS}}}[90s]) == 1 and site_check_up and site_check_up offset 1m)""",
+        recorded=True),
     record(
         "month:growth_seconds",
         why="""
-            The downtime since the last evaluation. A counter that fell was reset. A leader behind a broken link is not known to
-            be down.""",
+            The downtime since the last evaluation. A counter that fell was reset. A database behind a broken link is down only
+            from the loss of its site, unless it has failed over.""",
         expr=f"""
-            0 * month:counted_seconds and on (job, instance, service, scope) (
-              label_replace(last_over_time(ha_cause_info{{cause="site_silent"}}[2m]), "target_site", "$1", "who", "(.+)")
-              and on (target_site) {LINK_DOWN}
-              unless on (target_site) label_replace(ha_service_up{{service="site"}} == 0, "target_site", "$1", "scope", "(.+)"))
+            (
+              (true_time(ha_open_outage_start_timestamp_seconds) + ha_open_outage_seconds
+                or true_time(ha_last_outage_end_timestamp_seconds))
+              - {SAME} group_left () max {BY} (
+                last_over_time(month:cut_off[90s]) * on (target_site) group_left ()
+                max by (target_site) ({of_site(f"true_time({SITE_OUTAGE}) unless {SITE_OUTAGE} offset 1m")})) > 0
+              and month:growth_seconds offset 1m == 0
+              unless month:undecided
+            )
+            or (
+              0 * month:reported_seconds and {SAME} (
+                month:cut_off unless on (target_site) {of_site('min_over_time(ha_service_up{service="site"}[2m]) == 0')})
+              unless {SAME} ha_failovers_total{{kind!="unseen",exported_kind!="unseen"}} > ha_failovers_total offset 1m
+            )
+            or clamp_min(month:reported_seconds - {before("month:counted_seconds")} - (month:absent_seconds > 0), 0)
             or (month:counted_seconds - {before("month:counted_seconds")} >= 0)
-            or (month:counted_seconds and {before("month:counted_seconds")})
-            or 0 * month:counted_seconds"""),
+            or (month:reported_seconds and {before("month:counted_seconds")})
+            or 0 * month:reported_seconds"""),
     define(
         "month:calm_seconds",
         why="The sum, if it has not changed for five minutes. It is then final.",
@@ -113,7 +172,7 @@ RULES: list[Rule] = [
               {before("month:down_seconds")}
               and on () month:number == {before("month:number")}
             )
-            or 0 * max {BY} (month:counted_seconds)"""),
+            or 0 * max {BY} (month:reported_seconds)"""),
     record(
         "month:planned_seconds",
         why="The downtime caused by switchovers, once it is final.",
