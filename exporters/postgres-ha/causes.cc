@@ -466,8 +466,8 @@ const Cause kNewSessionsUnknown{"new_sessions_unknown",
                                 FaultLevel::kDefect,
                                 kTicket};
 const Cause kReadPortLacksReplica{
-    "route_unverified", "serves no reads, and its site has no replica; the check /read-only admits the leader", "",
-    "PostgresReadRouteDown", FaultLevel::kNote};
+    "route_unverified", "serves no reads, and its site has no replica; the check /read-only admits the leader", "", "",
+    FaultLevel::kNote};
 const Cause kRouteUnverified{"route_unverified",
                              "rejects the exporter, so it is not checked",
                              "Correct the key database, or admit the exporter's role there.",
