@@ -91,6 +91,9 @@ class DockerHost:
         self.run("systemctl", "--no-block", "poweroff")
         until("the host is off", lambda: not self.machine.pid("systemd"))
         self.machine.lose_power()
+        self.boot()
+
+    def boot(self):
         self.machine.boot()
         self._await_docker()
 

@@ -54,7 +54,7 @@ def prepare_projects(world):
     leader.type(reach_replica)
     (rows_before,), = leader.sql("select count(*) from beats")
     leader.type(apply)
-    until("the standbys stream", world.standbys_stream, 300, pause=2)
+    until("the local standby streams", lambda: "streaming" in leader.members(), 300, pause=2)
     until("a client has written", lambda: leader.sql("select 1 from beats where at > now() - interval '3s'"))
     (rows, gap), = leader.sql("select count(*), max(gap) from (select at - lag(at) over (order by at) as gap from beats) as gaps")
     print(f"  the override interrupted writes for at most {gap.total_seconds():.0f} s")
@@ -86,13 +86,16 @@ def check_grafana(site):
 
 
 def start(world):
-    up, test = blocks_of("4. Start")
+    up = blocks_of("4. Start")[0]
     world.on_premise.type(up)
     until("the owner turns to the cloud", lambda: world.on_premise.query(
         f"time() - min(sentinel_exporter_start_time_seconds) > {SECONDS_BETWEEN_STARTS}"), 600, pause=5)
     world.cloud.type(up)
+
+
+def test_notifications(world):
     for site in world.sites:
-        print(site.type(test))
+        print(site.type(blocks_of("4. Start")[1]))
     received = sorted((one["alertname"], one["site"], one["receiver"]) for one in world.notifications)
     assert received == [("TestNotification", site, receiver) for site in ("cloud", "on-premise") for receiver in ("page", "ticket")], received
     world.notifications.clear()
@@ -107,6 +110,7 @@ def install(world):
         # As the manual says, the owner repeats the check. HAProxy may still be finding the members.
         print(until("the check passes", lambda: site.type(*blocks_of("3. Check")), 300, pause=10))
     start(world)
+    test_notifications(world)
     for site in world.sites:
         compare_with_rig(site)
         check_grafana(site)

@@ -166,7 +166,7 @@ def tunnel_cut(world):
 
     await_quiet(world)
     began = time.time()
-    with world.tunnel_cut():
+    with world.tunnel_cut(world.sites):
         until("five minutes have passed", has_lasted, 600, pause=5, tolerated=())
     eventually("the cloud's standby streams again", world.standbys_stream)
     await_quiet(world)
@@ -284,7 +284,7 @@ def site_lost(world):
     downtime = time.monotonic() - lost
     for expression in ('site_mode{mode="takeover"} == 1', 'ha_service_up{service="postgres_rw"} == 1',
                        f'0 < ha_last_outage_low_seconds{{service="site",scope="all"}} <= {downtime}',
-                       'ha_last_failover_lost_seconds{service="postgres"} < 300'):
+                       'ha_last_failover_lost_high_seconds{service="postgres"} < 300'):
         eventually(expression, lambda: cloud.query(expression), 120)
     print(f"  the cloud served users and writes after {downtime:.0f} s")
     eventually("the page on the database resolves", lambda: "PostgresPromoteByHand" not in cloud.firing())

@@ -11,6 +11,7 @@ import psycopg2
 from docker_host import DockerHost
 from rig import receiver
 from rig.compose_example import ADDRESSES, Example
+from rig.distance import Distance
 from rig.host import Host
 from rig.name_servers import PUBLIC_NAME, add_dns_provider, add_dnsmasq, add_knot
 from rig.piholes import Pihole
@@ -26,6 +27,7 @@ VALUES = {"PAGE_URL": "http://10.77.0.1:9999/page", "TICKET_URL": "http://10.77.
           "PIHOLE_1": "10.1.0.10", "PIHOLE_2": "10.1.0.11", "PIHOLE_3": "10.1.0.12", "PIHOLE_PASSWORD": "pihole-secret",
           "HAPROXY_STATS_PORT": "7000", "S3_PREFIX": "postgres/", "S3_ACCESS_KEY": "owner", "S3_SECRET_KEY": "bucket-secret", "PUBLIC_URL": "http://" + PUBLIC_NAME}
 TUNNEL_PORT = 51820
+TUNNEL_PACKETS = f"ipproto udp dport {TUNNEL_PORT}"
 TUNNEL = """
 [Interface]
 Address = {own.address}/24
@@ -44,11 +46,13 @@ def replace_in(path, old, new):
 
 class Site:
     """A host with the owner's project and the example. `address` is its end of the tunnel, which the test also reaches directly."""
+    patroni_file = "/project/patroni.yml"
+    values = VALUES
 
     def __init__(self, network, name, host_root):
         self.name, self.address = name, ADDRESSES[name]
         self.url = f"http://{self.address}:10060"
-        self.machine = network.machine(name, address=PUBLIC_ADDRESSES[name])
+        self.machine = network.machine(name, address=PUBLIC_ADDRESSES[name], is_near=name != "cloud")
         # The switch would otherwise carry the packets between the hosts while the tunnel is down.
         self.machine.at_boot.append(lambda: self.machine.run("ip", "route", "add", "blackhole", "10.0.0.0/24", "metric", "1000"))
         self.machine.at_boot[-1]()
@@ -56,15 +60,19 @@ class Site:
         self.home = self.host.home
         self.private_key = self.host.run("wg", "genkey")
         self.public_key = self.host.run("wg", "pubkey", stdin=self.private_key)
-        project = shutil.copytree(HERE / "project", self.home / "project")
         if name == "cloud":
-            replace_in(project / "patroni.yml", "# In the cloud: ", "")
-            replace_in(project / "prometheus/prometheus.yml", "on-premise", name)
             self.host.run("sh", "-c", "mkdir -p ~/.docker && ln -s /opt/cli-plugins ~/.docker/")
-        (project / "prometheus/prometheus.yml").rename(project / f"prometheus/prometheus-{name}.yml")
+        self.copy_project()
+        self.example = Example(self.home / "clone", name, PROJECT_DIRECTORY=str(self.home / "project"), **self.values)
+
+    def copy_project(self):
+        project = shutil.copytree(HERE / "project", self.home / "project")
+        if self.name == "cloud":
+            replace_in(project / "patroni.yml", "# In the cloud: ", "")
+            replace_in(project / "prometheus/prometheus.yml", "on-premise", self.name)
+        (project / "prometheus/prometheus.yml").rename(project / f"prometheus/prometheus-{self.name}.yml")
         (project / "grafana/datasources").mkdir(parents=True)
         self.use_subnet("172.18.0.0/16")
-        self.example = Example(self.home / "clone", name, PROJECT_DIRECTORY=str(project), **VALUES)
 
     def use_subnet(self, subnet):
         (self.home / "project/.env").write_text(
@@ -75,7 +83,7 @@ class Site:
         return self.host.run("docker", "compose", *words, folder="project")
 
     def members(self):
-        return self.project("exec", "postgres-primary", "patronictl", "-c", "/project/patroni.yml", "list")
+        return self.project("exec", "postgres-primary", "patronictl", "-c", self.patroni_file, "list")
 
     def stop_project(self):
         """Runs `down` while the suite keeps running. Some versions of Compose fail because the network is still in use."""
@@ -117,18 +125,19 @@ class Site:
 
 
 class World:
-    def __init__(self, network, host_root):
+    def __init__(self, network, host_root, kind_of_site):
         self.network = network
         self.notifications = []
-        self.open_pages = set()
+        self.open_pages = {}
         receiver.serve(self._receive, network.observer.address, 9999)
         self.provider = network.machine("provider", address="198.51.100.53")
         self.public = [Host(name, address, f"{network.directory}/{name}") for name, address in PUBLIC_ADDRESSES.items()]
         add_knot(self.provider, self.public[0], ttl_seconds=60)
         add_dnsmasq(network.machine("resolver", address=RESOLVER), ["server=" + self.provider.address])
-        self.sites = self.on_premise, self.cloud = [Site(network, name, host_root) for name in ADDRESSES]
         self.piholes = [Pihole(network.machine(f"pihole{number}", address=VALUES[f"PIHOLE_{number}"]),
                                password=VALUES["PIHOLE_PASSWORD"], upstream_server=RESOLVER + "#53") for number in (1, 2, 3)]
+        network.add_link(Distance())
+        self.sites = self.on_premise, self.cloud = [kind_of_site(network, name, host_root) for name in ADDRESSES]
 
     def _receive(self, path, body):
         message = json.loads(body)
@@ -140,9 +149,9 @@ class World:
             if alert["status"] == "firing":
                 self.notifications.append(one)
             if alert["status"] == "firing" and path == "/page":
-                self.open_pages.add(alert["fingerprint"])
+                self.open_pages[alert["fingerprint"]] = one
             else:
-                self.open_pages.discard(alert["fingerprint"])
+                self.open_pages.pop(alert["fingerprint"], None)
         return 200, ""
 
     def connect_hosts(self):
@@ -151,16 +160,15 @@ class World:
             own.host.run("systemctl", "enable", "--now", "wg-quick@wg0")
 
     @contextmanager
-    def tunnel_cut(self):
-        """Drops the tunnel's packets, while its devices stay up."""
-        selector = f"ipproto udp dport {TUNNEL_PORT}"
-        for site in self.sites:
-            site.machine.drop(selector)
+    def tunnel_cut(self, senders):
+        """Drops the tunnel's packets from these sites, while its devices stay up."""
+        for site in senders:
+            site.machine.drop(TUNNEL_PACKETS)
         try:
             yield
         finally:
-            for site in self.sites:
-                site.machine.stop_dropping(selector)
+            for site in senders:
+                site.machine.stop_dropping(TUNNEL_PACKETS)
 
     def start_projects(self):
         """Starts the system as it is before the suite arrives."""
@@ -180,15 +188,16 @@ class World:
     def standbys_stream(self, count=2):
         """The cloud's standby may stream from either member."""
         senders = "select count(*) from pg_stat_replication where state = 'streaming'"
-        return sum(self.on_premise.sql(senders, port)[0][0] for port in (5441, 5442)) == count
+        return sum(int(self.on_premise.project("exec", member, "psql", "-Atc", senders))
+                   for member in ("postgres-primary", "postgres-replica")) == count
 
     def back_up(self, database="postgres", hours_ago=0, wrapper=("sentinel-backup-run", "postgres", "--")):
         """Runs the owner's backup script and the cloud's sync, and returns the path of the dump."""
         name = time.strftime("sentinel_backup_%Y%m%d_%H%M%S.sql.gz", time.localtime(time.time() - hours_ago * 3600))
         script = f"""set -e; umask 077
-            docker exec sentinel-postgres-primary-1 pg_dump --clean --if-exists {database} | gzip >{BACKUPS}/{name}
+            docker compose -p sentinel exec -T postgres-primary pg_dump --clean --if-exists {database} | gzip >{BACKUPS}/{name}
             touch --date='{hours_ago} hours ago' {BACKUPS}/{name}
-            docker exec -i sentinel-minio-1 rclone rcat :s3:backups/postgres/{name} <{BACKUPS}/{name}
+            docker compose -p sentinel exec -T minio rclone rcat :s3:backups/postgres/{name} <{BACKUPS}/{name}
             cp -p {BACKUPS}/{name} ."""
         self.on_premise.host.run(*wrapper, "bash", "-o", "pipefail", "-c", script)
         shutil.copy2(self.on_premise.home / name, self.cloud.home)
