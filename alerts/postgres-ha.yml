@@ -2304,7 +2304,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # The newest change of leader that any exporter reports, with its names. An exporter that missed the change dates it
-      # later, so one that observed it takes precedence.
+      # later, so one that observed it takes precedence, and has a minute in which to be scraped.
       - record: postgres:last_failover_timestamp_seconds
         expr: >-
           topk by (namespace, env, environment, team, service, scope) (
@@ -2324,9 +2324,15 @@ groups:
                 )
               )
               unless (
-                ha_last_failover_info{service="postgres",kind="unseen",exported_service=""}
-                and on (namespace, env, environment, team, scope, from, to)
-                  ha_last_failover_info{service="postgres",kind!="unseen",exported_service=""}
+                (
+                  ha_last_failover_info{service="postgres",kind="unseen",exported_service=""}
+                  and on (namespace, env, environment, team, scope, from, to)
+                    ha_last_failover_info{service="postgres",kind!="unseen",exported_service=""}
+                )
+                or (
+                  ha_last_failover_info{kind="unseen",exported_service=""}
+                  unless ha_last_failover_info{exported_service=""} offset 1m
+                )
               )
             )
           )

@@ -1176,7 +1176,7 @@ RULES: list[Rule] = [
         "postgres:last_failover_timestamp_seconds",
         why="""
             The newest change of leader that any exporter reports, with its names. An exporter that missed the change dates it
-            later, so one that observed it takes precedence.""",
+            later, so one that observed it takes precedence, and has a minute in which to be scraped.""",
         expr="""
             topk by (service, scope) (1, max by (service, scope, from, to, kind) (
               ha_last_failover_info{service="postgres"}
@@ -1185,6 +1185,7 @@ RULES: list[Rule] = [
               unless (
                 ha_last_failover_info{service="postgres",kind="unseen"}
                 and on (scope, from, to) ha_last_failover_info{service="postgres",kind!="unseen"}
+                or ha_last_failover_info{kind="unseen"} unless ha_last_failover_info offset 1m
               )
             ))"""),
     record(

@@ -121,3 +121,15 @@ tests:
       - eval_time: 8m
         expr: 'group by (env) (ALERTS{alertname="SiteLinkDown"})'
         exp_samples: [{labels: '{env="a"}', value: 1}, {labels: '{env="b"}', value: 1}]
+
+  - name: "PostgresFailover: one ticket, although the returned host scrapes its own exporter first"
+    interval: 15s
+    input_series:
+      - {series: 'ha_last_failover_info{service="postgres",scope="db",from="m1",to="m2",kind="unseen",instance="home"}', values: 1x20}
+      - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="db",instance="home"}', values: 0x20}
+      - {series: 'ha_last_failover_info{service="postgres",scope="db",from="m1",to="m2",kind="failover",instance="cloud"}', values: _ 1x20}
+      - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="db",instance="cloud"}', values: _ -130x20}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: 'group by (kind) (max_over_time(ALERTS{alertname="PostgresFailover"}[5m]))'
+        exp_samples: [{labels: '{kind="failover"}', value: 1}]
