@@ -464,6 +464,9 @@ const Cause kOftenDown{"often_down", "writes fail again and again", kCompareOuta
                        FaultLevel::kOutage};
 const Cause kFailsOften{"fails_often", "writes fail now and then", kCompareOutages, "ServiceFailsOften",
                         FaultLevel::kDefect};
+const Cause kRestarting{"restarting", "it keeps restarting",
+                        "Read in its log why it stops. Look for a crash, a lack of memory or a failing liveness probe.",
+                        "RedisNodeRestarting", FaultLevel::kDefect};
 const Cause kRouteOftenDown{"route_often_down", "the address that clients use fails again and again", kCompareOutages,
                             "RedisOftenDown", FaultLevel::kOutage};
 const Cause kRouteFailsOften{"route_fails_often", "the address that clients use fails now and then", kCompareOutages,

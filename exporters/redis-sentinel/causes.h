@@ -70,7 +70,7 @@ extern const Cause kPromotionRenamed, kSentinelsLackRight, kSentinelWouldAbort, 
     kSuccessorLacksReplicas, kWrongMasterPassword, kSuccessorDiffers, kDownAfterTooLong;
 
 // Outages that keep recurring, of the master and of the address that clients use. See downtime.h.
-extern const Cause kOftenDown, kFailsOften, kRouteOftenDown, kRouteFailsOften;
+extern const Cause kOftenDown, kFailsOften, kRouteOftenDown, kRouteFailsOften, kRestarting;
 // The service is down, or its state is unknown, and no other cause explains that.
 extern const Cause kUnexplainedOutage, kUnconfirmed;
 // Other causes are judged as these, depending on the situation. See Found::judged_as.

@@ -321,6 +321,10 @@ std::vector<Found> CausesOf(const SetSnapshot& set) {
     const bool is_intended = is_alone && !hides_replicas && obstacle->alert == kNoFailover.alert;
     add(obstacle, "", is_intended ? &kIntended : nullptr);
   }
+  if (up.IsYes())
+    for (auto& name : MemberNodes(set))
+      if (set.nodes.all.contains(name) && set.nodes.all.at(name).restarts.KeepHappening(set.nodes.now.at))
+        causes.push_back({&kRestarting, name});
   return causes;
 }
 

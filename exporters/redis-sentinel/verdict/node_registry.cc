@@ -171,6 +171,8 @@ void NodeRegistry::Observe(const RedisEvidence& e, const NodeLook& look, Result 
   if (look.settings) node.settings.See(*look.settings, e.end, kSettingsInterval + stale_after_);
   // The Sentinels will report the new run ID as well.
   if (HasRestarted(node, info) && !IsLoopback(look.node)) node.reported_run_id = info.run_id;
+  if (info.uptime && info.run_id != node.run_id)
+    node.restarts.Observe(Seconds(e.end - Instant()) - static_cast<double>(info.uptime->count()), e.end);
   if (!info.run_id.empty()) node.run_id = info.run_id;
   auto identity = [&lineage = node.lineage] {
     return std::tuple(lineage.run_id, lineage.compared_run_id, lineage.was_announced);

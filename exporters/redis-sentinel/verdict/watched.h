@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/verdict/outage.h"
+#include "common/verdict/restarts.h"
 #include "common/verdict/seen.h"
 #include "exporters/redis-sentinel/evidence.h"
 #include "exporters/redis-sentinel/verdict/dataset_watch.h"
@@ -73,6 +74,7 @@ struct WatchedNode {
   std::optional<Duration> quickest_poll;
   bool was_replaced = false;                // It is down, and another address has taken its place.
   Lineage lineage;
+  Restarts restarts;
   Seen<NodeSettings> settings;
   bool was_diskless = false;                // This process may have loaded a full copy without saving it.
   WriteMarks marks;                         // of the last looks that found it a master

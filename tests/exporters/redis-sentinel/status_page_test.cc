@@ -258,6 +258,24 @@ TEST(RedisReport, ReplicaThatNeedsAFullCopyCannotTakeOver) {
     }
 }
 
+TEST(RedisReport, NamesAServerThatKeepsRestartingUntilItIsStable) {
+  Deployment d(WithoutSentinel({k1}));
+  int at = 0;
+  const auto restart_and_run = [&](int seconds) {
+    Info info = MasterInfo(1000, "a", "run since " + std::to_string(at));
+    for (int uptime = 0; uptime < seconds; ++uptime, ++at) {
+      info.uptime = std::chrono::seconds(uptime);
+      Step(d, {NodeEvidence(at, at + 0.01, k1, info)});
+    }
+    return DescribeDeployment(d, NowAt(at - 0.9)).at(0).now;
+  };
+  for (int i = 0; i < 4; ++i) EXPECT_EQ(restart_and_run(60).grade, Grade::kGood);
+  const ReportCard card = restart_and_run(60);
+  EXPECT_EQ(card.grade, Grade::kWarn);
+  EXPECT_THAT(RowOf(card, "Why"), HasSubstr(k1 + ": it keeps restarting"));
+  EXPECT_EQ(restart_and_run(310).grade, Grade::kGood);
+}
+
 TEST(RedisReport, SilentSiteMayOnlyBeBehindABrokenLink) {
   Replay replay;
   for (double at = 0; at < 8; ++at) {
