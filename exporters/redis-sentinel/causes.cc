@@ -309,7 +309,9 @@ const Cause kNoEligibleReplica{"no_eligible_replica",
                                kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kUnsyncedReplica{
     "unsynced_replica",
-    "the replica that would be promoted has not completed its synchronization, so it may lack some or all data", "",
+    "the replica that would be promoted has not completed its synchronization, so it may lack some or all data",
+    "If the master is down and that replica lacks the data, run CONFIG SET replica-priority 0 there at once. "
+    "Otherwise wait for its synchronization, or repair it.",
     kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kFailoverPaused{
     "pause", "the last attempt failed, and the Sentinels wait for twice failover-timeout before the next",

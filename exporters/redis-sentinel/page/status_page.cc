@@ -72,6 +72,18 @@ void AddClientError(const SetSnapshot& set, const std::vector<Found>& causes, Re
     }
 }
 
+// Unlike the other obstacles, this one stops no Sentinel.
+std::string UnsyncedSuccessorText(const SetSnapshot& set) {
+  std::string replica = "a replica";
+  for (auto* original : set.views) {
+    const MasterView view = CorrectedView(set, *original, {});
+    const MonitoredReplica* chosen = ToBePromoted(view.replicas, view.master);
+    if (chosen != nullptr && IsUnsynced(*chosen)) replica = ToText(chosen->address);
+  }
+  return "The Sentinels may promote " + replica +
+         ", which has not completed its synchronization. All nodes would then lose what it lacks.";
+}
+
 // `causes` does not include `obstacle`, the reason why no failover is possible.
 ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, const Cause* obstacle, double since) {
   ReportCard card{Grade::kDown,
@@ -101,6 +113,8 @@ ReportCard DownCard(const SetSnapshot& set, const std::vector<Found>& causes, co
   if (obstacle != nullptr) {
     if (obstacle == &kNoSentinel)
       card.rows.emplace_back("Sentinels", "No Sentinel responds, so the exporter would not see a failover.");
+    else if (obstacle == &kUnsyncedReplica)
+      card.rows.emplace_back("Data at risk", UnsyncedSuccessorText(set));
     else
       card.rows.emplace_back("No failover", "Because " + std::string(obstacle->is) + ".");
     if (card.runbook == "RedisNoMaster") card.runbook = obstacle->runbook;
@@ -188,6 +202,7 @@ std::string_view Reservation(const SetSnapshot& set, const std::vector<Found>& f
   if (faults.at(0).cause == &kFailsOften || faults.at(0).cause == &kRouteFailsOften) return faults.at(0).cause->is;
   if (faults.at(0).cause->runbook == kLostData.runbook) return "data is missing";
   if (faults.at(0).cause == &kWritesLost) return "it has lost writes";
+  if (faults.at(0).cause == &kUnsyncedReplica) return "a failover may lose data";
   if (server.empty()) return "no failover is possible";
   if (std::ranges::count(faults, &kNoReplicaLeft, &Found::cause) > 0) return "no replica is left";
   const bool is_only = std::ranges::count(faults, server, &Found::who) == std::ssize(faults);
@@ -279,6 +294,8 @@ SurvivalCard NextCard(const SetSnapshot& set, const std::vector<Forecast>& forec
       card.rows.emplace_back("Why", "The Sentinels hide some replicas, or report unknown flags.");
     return card;
   }
+  if (quorum->obstacle == &kUnsyncedReplica)
+    return CardFor(Survival::kNo, {{"Why", UnsyncedSuccessorText(set)}}, std::string(kUnsyncedReplica.runbook));
   if (const Cause* obstacle = quorum->obstacle)
     return CardFor(Survival::kNo, {{"Why", "No failover is possible: " + std::string(obstacle->is) + "."}},
                    std::string(obstacle->runbook));

@@ -276,6 +276,29 @@ TEST(RedisReport, NamesAServerThatKeepsRestartingUntilItIsStable) {
   EXPECT_EQ(restart_and_run(310).grade, Grade::kGood);
 }
 
+TEST(RedisReport, WarnsThatAnEmptyReplicaMayStillBePromoted) {
+  Replay replay;
+  for (int at = 0; at < 8; ++at) {
+    replay.Step(AllSentinels(at, k1));
+    replay.Step(Healthy(at + 0.1));
+  }
+  for (int at = 8; at < 20; ++at) {
+    for (auto& sentinel : {kS1, kS2, kS3}) {
+      MasterView view = ViewOf(sentinel, k1);
+      view.master.flags.s_down = true;
+      view.master.last_ok_ping = Milliseconds(10'000);
+      view.replicas.pop_back();
+      view.replicas.at(0).link_down = Milliseconds(-1000);
+      replay.Step(SentinelEvidence(at, at + 0.01, sentinel, {view}));
+    }
+    for (auto& node : kNodes) replay.Step(NodeFailed(at, at + 0.5, node, absl::DeadlineExceededError("timeout")));
+  }
+  const ReportCard card = replay.Status().now;
+  EXPECT_THAT(card.rows, testing::Not(testing::Contains(testing::Key("No failover"))));
+  EXPECT_THAT(RowOf(card, "Data at risk"), HasSubstr("may promote " + k2));
+  EXPECT_THAT(RowOf(card, "Do now"), HasSubstr("replica-priority 0"));
+}
+
 TEST(RedisReport, SilentSiteMayOnlyBeBehindABrokenLink) {
   Replay replay;
   for (double at = 0; at < 8; ++at) {
