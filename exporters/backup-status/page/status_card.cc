@@ -181,7 +181,16 @@ Problem OverdueProblem(const BackupSnapshot& backup, const BackupFault&, const N
   Problem problem{"The backup of " + name + " is overdue",
                   "It should have been complete " + AgoAt(backup.punctuality.value().deadline, now) + "."};
   AddLastGood(backup, now, problem);
-  problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
+  // A run that was killed leaves its report behind, so the text names the source.
+  const bool holds_lock = backup.pgbackrest && backup.pgbackrest->running;
+  if (holds_lock || backup.running == true) {
+    problem.lead +=
+        holds_lock ? " pgBackRest reports that it is still running." : " Its report says that it is still running.";
+    problem.rows.emplace_back(kAdviceHeading,
+                              "Check that the run makes progress. If it only needs more time, raise schedule.grace.");
+  } else {
+    problem.rows.emplace_back(kAdviceHeading, "Check whether it is still running. If not, start it.");
+  }
   return problem;
 }
 

@@ -178,6 +178,17 @@ TEST(BackupPage, TheTitleIsNotGoodBesideAFailedOrOverdueDrill) {
   EXPECT_THAT(card(failure, 6.5, false).rows, testing::Contains(testing::Pair("Drill", "The drill restore failed.")));
 }
 
+TEST(BackupPage, SaysThatAnOverdueBackupIsStillRunning) {
+  Watched w;
+  w.List(8, "disk", {FileOf(0)});
+  w.Read(8, FileOf(0));
+  EXPECT_THAT(w.Card(8).lead, testing::Not(HasSubstr("still running")));
+  w.Run(8, {.started = FileOf(6).start, .last_success = FileOf(0).modified});
+  EXPECT_EQ(w.Card(8).runbook, "BackupMissed");
+  EXPECT_THAT(w.Card(8).lead, HasSubstr("still running"));
+  EXPECT_THAT(w.Card(8).rows, testing::Contains(testing::Pair("Do now", HasSubstr("schedule.grace"))));
+}
+
 TEST(BackupPage, ExplainsWhyThereIsNoBackup) {
   Watched names;
   auto listing = std::make_shared<Listing>();
