@@ -306,7 +306,7 @@
 - {rule: PostgresRtoMissed, name: closed outages only,
    old: "postgres:overdue_outage_seconds or", new: ""}
 - {rule: PostgresRtoMissed, name: a short open outage hides the long one,
-   old: "postgres:overdue_outage_seconds or (postgres:reportable_outage_seconds >", new: "((postgres:reported_outage_seconds:fresh or postgres:reportable_outage_seconds) >"}
+   old: "postgres:overdue_outage_seconds or (postgres:reportable_outage_seconds >", new: "((min by (service, scope) (ha_open_outage_seconds) or postgres:reportable_outage_seconds) >"}
 - {rule: "postgres:rto_objective_seconds", alert: PostgresRtoMissed, name: reading counts, too,
    old: "postgres|postgres_rw", new: "postgres.*"}
 - {rule: "postgres:last_outage_low_seconds", alert: PostgresRtoMissed, name: maximum over observers,
