@@ -1030,7 +1030,12 @@ groups:
           summary: >-
             {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
             (pihole_api_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}) == 1" $labels.pihole $labels.namespace
-            $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}
+            $labels.env $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with printf "group by
+            (cause, who, is)
+            (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeApiDenied',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
+            $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
+            sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
+            end }}
           description: >-
             DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a second
             factor is required, or a certificate or a redirect prevents the login. Details and drift of this Pi-hole are not

@@ -174,7 +174,7 @@ RULES: list[Rule] = [
         expr='pihole:state:fresh{state="api_denied"} == 1',
         summary="""
             {{ $labels.pihole }}: its API refuses the login{{ range printf "max by (state)
-            (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""",
+            (pihole_api_state{pihole='%s'}) == 1" $labels.pihole | query }}, {{ .Labels.state }}{{ end }}""" + cause("PiholeApiDenied"),
         description="""
             DNS is up. The password is wrong (a full sync copies that of the primary), all API sessions are in use, a
             second factor is required, or a certificate or a redirect prevents the login. Details and drift of this

@@ -54,7 +54,7 @@ bool Failed(const std::optional<ProbeOutcome>& o) {
   return o && IsFailure(*o);
 }
 
-// The few errors that concern the exporter's login or its view of the server. Any client would get the others.
+// The few errors that keep the exporter from logging in. All others are failures of the API itself.
 bool DeniesLogin(ApiState api) {
   using enum ApiState;
   constexpr ApiState kStates[] = {kTlsError,       kRedirect,    kAuthFailed,     kTotpRequired,
