@@ -319,6 +319,7 @@ groups:
           )
           and on (namespace, env, environment, team) (
             (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
+            or ha_cause_info{cause="dependency_down",exported_service=""}
           )
           unless on (namespace, env, environment, team, scope) (
             max by (namespace, env, environment, team, service, scope) (

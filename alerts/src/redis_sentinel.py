@@ -146,7 +146,7 @@ RULES: list[Rule] = [
             group by (scope, target_site) (ha_holder_info{{service="redis"}})
             and on (scope) count by (scope) (group by (scope, target_site) (ha_holder_info{{service="redis"}})) == 1
             and on (target_site) redis:site_up:fresh == 0
-            and on () redis:site_up:fresh == 1
+            and on () (redis:site_up:fresh == 1 or ha_cause_info{{cause="dependency_down"}})
             unless on (scope) redis:service_up:fresh == 1
             unless on (target_site) site_http_status_code{{check="public"}}
             unless on (scope, target_site) (

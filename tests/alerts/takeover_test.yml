@@ -38,8 +38,13 @@ tests:
       - {series: 'ha_open_outage_seconds{service="site",scope="cloud"}', values: _x8 0+15x52}
       - {series: 'site_http_status_code{target_site="cloud",check="public"}', values: 200x60}
       - {series: 'ha_cause_info{service="site",scope="cloud",who="cloud",cause="dependency_down"}', values: _x8 1x52}
+      - {series: 'ha_holder_info{service="redis",scope="m",target_site="home"}', values: 1x60}
+      - {series: 'ha_service_up{service="redis",scope="m"}', values: 0x60}
+      - {series: 'ha_open_outage_seconds{service="redis",scope="m"}', values: 0+15x60}
+      - {series: 'ha_rto_objective_seconds{service="redis",scope="m"}', values: 10x60}
     alert_rule_test:
       - {eval_time: 8m, alertname: SitesDown}
+      - {eval_time: 8m, alertname: RedisNoMaster}
     promql_expr_test:
       - eval_time: 8m
         expr: 'group by (site, others) (ALERTS{alertname="SiteLost"})'
