@@ -77,7 +77,9 @@ bool UsesDefaultServer(const Exporter& exporter) {
   const auto is_usual = [&](const std::string& name) {
     // Kubernetes sets NAME_PORT and NAME_SERVICE_HOST in every container, for each Service of its namespace.
     const bool is_injected = name.find("_PORT") != name.npos || name.ends_with("_SERVICE_HOST");
-    return !is_injected && IsSet(name) &&
+    // Credentials alone are the exporter's own settings for its own default server.
+    const bool is_shared = IsOwnVariable(exporter, name.substr(0, name.rfind("_FILE")));
+    return !is_injected && !is_shared && IsSet(name) &&
            FirstSetting(usual, [&](auto& s) { return MatchesSetting(s.variable, name); });
   };
   const std::vector<std::string> names = SetVariables();

@@ -17,7 +17,9 @@ std::vector<WebListener> ListenersOf(const Exporter& exporter, const Flag& flag,
   if (exporter.replaces && HasPort(flag.value, exporter.replaces->port))
     Log(Level::kWarn, "a scrape job for " + std::string(exporter.replaces->name) +
                           " gets none of its series from this port: " + "start with its variables, or use /discovery");
-  if (by_variable.empty() || !flag.given.empty()) return {{flag.value}};
+  const bool has_chosen_host =
+      replacement != Replacement::kNone && !UsualValue(exporter.replaces.value(), UsualSetting::kListenHost).empty();
+  if ((by_variable.empty() && !has_chosen_host) || !flag.given.empty()) return {{flag.value}};
   return {{DropInListeners(exporter, std::nullopt).at(0).addresses, ServedSeries::kOwn, false}};
 }
 
