@@ -2359,10 +2359,13 @@ groups:
           summary: >-
             {{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) at {{ (printf
             "vector(time() - %f)" $value | query | first | value | toTime).Format "15:04" }} UTC{{ range printf
-            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
-            to, kind) topk(1,
+            "max(ha_change_outage_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} unless
+            (ha_change_lost_low_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} unless
+            ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}) and ignoring (from, to,
+            kind) topk(1,
             ha_change_timestamp_seconds{service='postgres',scope=%q,to=%q,kind=%q,namespace=%q,env=%q,environment=%q,team=%q,exported_service=''}))"
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
+            $labels.team $labels.namespace $labels.env $labels.environment $labels.team $labels.scope $labels.to $labels.kind
             $labels.namespace $labels.env $labels.environment $labels.team | query }}; downtime {{ .Value | humanizeDuration
             }}{{ end }}{{ range printf
             "max(ha_change_lost_seconds{namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} and ignoring (from,
@@ -4249,6 +4252,16 @@ groups:
             label_join(
               ha_active{exported_service!="",exported_service=~"postgres.*"}
               and present_over_time(ha_active{exported_service!=""}[89s]),
+              "service", "", "exported_service"
+            )
+          )
+
+      - record: ha_change_lost_low_seconds
+        expr: >-
+          max without (exported_service) (
+            label_join(
+              ha_change_lost_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              and present_over_time(ha_change_lost_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -63,6 +63,10 @@ def only_out_of_reach(alert_name: str) -> str:
               unless on (job, instance, pg_cluster) {members_with(f'cause_alert="{alert_name}"')})"""
 
 
+# Such a change has no estimate of its loss. Its outage may include a time in which only the link was down.
+LEADER_WAS_OUT_OF_REACH = "(ha_change_lost_low_seconds unless ha_change_lost_seconds)"
+
+
 def of_failover(metric: str, words: str) -> str:
     """Quotes a figure of the change of leader that the alert names, which need not be the last one."""
     return f"""{{{{ range printf "max({metric} and ignoring (from, to, kind) topk(1,
@@ -1208,7 +1212,8 @@ RULES: list[Rule] = [
               max_over_time(postgres:last_failover_timestamp_seconds{kind!="switchover"}[1h]))
             < scalar(postgres:event_window_seconds)""",
         summary="{{ $labels.scope }}: {{ $labels.to }} took over from {{ $labels.from }} ({{ $labels.kind }}) " + AT
-        + of_failover("ha_change_outage_seconds", "downtime") + of_failover("ha_change_lost_seconds", "estimated loss of writes"),
+        + of_failover(f"(ha_change_outage_seconds unless {LEADER_WAS_OUT_OF_REACH})", "downtime")
+        + of_failover("ha_change_lost_seconds", "estimated loss of writes"),
         description="""
             The leader has changed, and no planned switchover was observed""" + all_causes(causes("postgres", only="demoted")) + """.
             Find out why, and whether the old leader follows the new one.""",

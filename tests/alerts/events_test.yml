@@ -2,6 +2,23 @@
 rule_files: [../../alerts/postgres-ha.yml, addresses.rules]
 evaluation_interval: 1m
 tests:
+  - name: "PostgresFailover: gives no figures if the old leader was out of reach, and may have served its users meanwhile"
+    interval: 1m
+    input_series:
+      - {series: 'ha_last_failover_info{service="postgres",scope="a",from="m1",to="m2",kind="failover"}', values: _ 1x5}
+      - {series: 'ha_last_failover_timestamp_seconds{service="postgres",scope="a"}', values: _ 45x5}
+      - {series: 'ha_change_timestamp_seconds{service="postgres",scope="a",seq="0",from="m1",to="m2",kind="failover"}', values: _ 45x5}
+      - {series: 'ha_change_outage_seconds{service="postgres",scope="a",seq="0"}', values: _ 180x5}
+      - {series: 'ha_change_lost_low_seconds{service="postgres",scope="a",seq="0"}', values: _ 0x5}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: PostgresFailover
+        exp_alerts:
+          - exp_labels: {service: postgres, scope: a, pg_cluster: a, from: m1, to: m2, kind: failover, site: all, severity: warning,
+                         priority: P2, component: postgres}
+            exp_annotations:
+              summary: "a: m2 took over from m1 (failover) at 00:00 UTC"
+
   - name: "PostgresFailover: fires at once and for an hour, for two observers once, with the newest of
       what they know (a); b a switchover, c an old one, d missing time are quiet; resolves"
     interval: 1m
