@@ -222,8 +222,8 @@ Result RunStatus(const CommandLine& command) {
   const auto exporters = ChosenExporters(command, InDoubt::kSkip);
   if (!exporters.ok()) return Fail(exporters.status());
   const Snapshot snapshot = ReadExportersAndPeers(command.access, *exporters, Deadline::In(kSnapshotTimeout));
-  // The text lists the gaps too, and a terminal shows both streams.
-  if (command.Has("json") || !isatty(STDOUT_FILENO))
+  // The text lists the gaps itself.
+  if (command.Has("json"))
     for (const std::string& gap : snapshot.gaps) Warn(gap);
   Result result = snapshot.gaps.empty() ? Result::kYes : Result::kUnknown;
   JsonArray items;
@@ -235,7 +235,7 @@ Result RunStatus(const CommandLine& command) {
                                {"next", CardJson(service.next)}});
   }
   if (command.Has("json")) return Print(ResultJson(result, snapshot.gaps, {{"services", items}}), result);
-  return Print(StatusWithSitesText(snapshot) + GapsText(snapshot.gaps), result);
+  return Print(StatusWithSitesText(snapshot), result);
 }
 
 Result RunWhatIf(const CommandLine& command) {

@@ -1,6 +1,7 @@
 #include "exporters/sentinelctl/live/status.h"
 
 #include <algorithm>
+#include <set>
 
 #include "common/forecast/next_failure.h"
 #include "common/pages/site_summary.h"
@@ -66,32 +67,50 @@ std::string SurvivalText(const Report& service) {
   return title + kIndent + "If " + PartInWords(unknown.gone) + " fails: " + WhyAndRemedy(unknown) + "\n";
 }
 
+// Several exporters may monitor one service. Blocks that differ all stay, because either exporter may be right.
+std::string JoinedOnce(const std::vector<std::string>& blocks) {
+  std::set<std::string_view> seen;
+  std::string text;
+  for (const std::string& block : blocks)
+    if (seen.insert(block).second) text += block;
+  return text;
+}
+
+// A gap that quotes the title of a service adds nothing if that service's own block already rules out a yes.
+bool RepeatsService(const std::string& gap, const std::vector<Report>& services) {
+  return std::ranges::any_of(services, [&](const Report& service) {
+    return ResultOf(service) != Result::kYes && gap.ends_with(": " + service.now.title);
+  });
+}
+
 }  // namespace
 
 std::string StatusText(std::vector<Report> services) {
   std::stable_sort(services.begin(), services.end(),
                    [](auto& a, auto& b) { return MarkOf(a.now.grade) > MarkOf(b.now.grade); });
-  std::string text;
-  for (const Report& service : services) text += CardText(service.now) + SurvivalText(service);
-  return text;
+  std::vector<std::string> blocks;
+  blocks.reserve(services.size());
+  for (const Report& service : services) blocks.push_back(CardText(service.now) + SurvivalText(service));
+  return JoinedOnce(blocks);
 }
 
 std::string StatusWithSitesText(Snapshot snapshot) {
   const SiteSummary sites = SummarizeSites(snapshot.reporters);
   std::vector<Report> outages;
   std::vector<Report> others;
-  std::string details;
+  std::vector<std::string> details;
   for (const Reporter& reporter : snapshot.reporters)
     for (const Report& report : reporter.reports) {
       if (sites.details.contains(&report))
-        details += "detail   " + report.now.title + "\n" + CardRowsText(report.now);
+        details.push_back("detail   " + report.now.title + "\n" + CardRowsText(report.now));
       else
         (report.now.grade == Grade::kDown ? outages : others).push_back(report);
     }
   if (!snapshot.unmatched.empty()) others.push_back(UnmatchedReport(snapshot.unmatched));
   std::string text = StatusText(std::move(outages));
   for (const ReportCard& card : sites.cards) text += CardText(card);
-  return text + details + StatusText(std::move(others));
+  std::erase_if(snapshot.gaps, [&](const std::string& gap) { return RepeatsService(gap, snapshot.services); });
+  return text + JoinedOnce(details) + StatusText(std::move(others)) + GapsText(snapshot.gaps);
 }
 
 std::string GapsText(const std::vector<std::string>& gaps) {

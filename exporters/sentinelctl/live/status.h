@@ -11,6 +11,7 @@ namespace sentinelctl {
 // Summarizes the status pages for a terminal. Services that need attention come first, with reasons and runbook.
 std::string StatusText(std::vector<Report> services);
 // The same, but as on /service, the failure of a site or link stands in for the services that it explains.
+// It ends with the gaps that no service has stated.
 std::string StatusWithSitesText(Snapshot snapshot);
 // Returns a line for each reason why the list of services may be incomplete.
 std::string GapsText(const std::vector<std::string>& gaps);
