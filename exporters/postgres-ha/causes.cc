@@ -21,7 +21,7 @@ const Cause kFewSynchronous{
 const Cause kNoTransactionIds{
     "transaction_ids", "it assigns no transaction IDs until every database has been vacuumed (wraparound)",
     "Follow the runbook to find out what holds VACUUM back.", "PostgresNoLeader", FaultLevel::kOutage};
-const Cause kDiskFull{"disk_full", "its disk is full",
+const Cause kDiskFull{"disk_full", "it cannot write a file, most often because its disk is full",
                       "Free space on that disk, but delete nothing in the data directory.", "PostgresNoLeader",
                       FaultLevel::kOutage};
 const Cause kCommitsHang{
@@ -380,7 +380,9 @@ const Cause kPortLeadsAstray{"wrong_role",
                              "PostgresWriteRouteDown",
                              FaultLevel::kOutage,
                              "PostgresWriteRouteReadOnly"};
-const Cause kPortClosed{"refused", "refuses connections: its proxy or pooler is stopped, or the address has moved",
+const Cause kPortClosed{"refused",
+                        "refuses connections: its proxy or pooler is stopped, the address has moved, or a firewall "
+                        "rejects them",
                         "Start its proxy or pooler. If the address is a former leader's, keep that stopped, and point "
                         "the clients at the leader.",
                         "PostgresWriteRouteDown", FaultLevel::kOutage};
@@ -390,7 +392,7 @@ const Cause kPortFull{"full", "has no connection left (max_client_conn of a pool
 const Cause kPortCertificate{"certificate_invalid", "its TLS certificate has expired, or is not for its name",
                              "Install a valid certificate on the pooler or server behind it.", "PostgresWriteRouteDown",
                              FaultLevel::kOutage};
-const Cause kPortUnreachable{"unreachable", "its name does not resolve, or no host has its address",
+const Cause kPortUnreachable{"unreachable", "its name does not resolve, or there is no route to its address",
                              "Check its DNS record, and which machine holds the virtual address.",
                              "PostgresWriteRouteDown", FaultLevel::kOutage};
 const Cause kPoolerLacksServer{"behind_proxy", "PgBouncer cannot connect to its server, or log in there",
@@ -403,7 +405,7 @@ const Cause kPoolerStalls{"behind_proxy",
 const Cause kPortSilent{"unreachable",
                         "does not respond: its machine is down, its proxy hangs, or a firewall drops the packets",
                         "Check the machine that has this address.", "PostgresWriteRouteDown", FaultLevel::kOutage};
-const Cause kPortDrops{"behind_proxy", "closes each connection: its proxy has no working server",
+const Cause kPortDrops{"behind_proxy", "closes or fails each connection",
                        "Check the proxy's health checks, and the addresses of its servers.", "PostgresWriteRouteDown",
                        FaultLevel::kOutage};
 

@@ -15,11 +15,12 @@ constexpr char kNeedsAttention[] = "RedisNeedsAttention";
 }  // namespace
 
 const Cause kNotRunning{
-    "not_running", "the connection is refused, so Redis is not running",
+    "not_running", "the connection is refused",
     "Check its data files as the runbook describes before you start it, because its replicas copy whatever it loads.",
     kNoMaster, FaultLevel::kOutage};
-const Cause kOnlyServerNotRunning{"not_running", "the connection is refused, so Redis is not running",
-                                  "Start Redis there.", kNoMaster, FaultLevel::kOutage};
+const Cause kOnlyServerNotRunning{"not_running", "the connection is refused",
+                                  "Start Redis there. If it already runs, check bind, port and the firewall.",
+                                  kNoMaster, FaultLevel::kOutage};
 const Cause kMasterUnresponsive{"silent", "it does not respond (see query_timeout)",
                                 "Its machine may have failed, or only the link to it. Check from its console or "
                                 "from a client's host, and promote nothing before that. If it is only slow, raise "
@@ -74,10 +75,10 @@ const Cause kNewClientUnchecked{
     "the exporter's login fails on a new connection, so it is unknown whether clients can connect",
     "Correct the exporter's password, certificate or rights.", kNobodyLooking, FaultLevel::kDanger};
 
-const Cause kRouteRefused{"route_refused",
-                          "the connection is refused, so no proxy is running or the Service has no endpoint",
-                          "Start the proxy, or check the Service's selector.", kWriteRouteDown, FaultLevel::kOutage};
-const Cause kRouteSilent{"route_silent", "no server responds behind it, or its name does not resolve",
+const Cause kRouteRefused{"route_refused", "it refuses connections",
+                          "Check that the proxy runs or the Service has an endpoint, and check the firewall.",
+                          kWriteRouteDown, FaultLevel::kOutage};
+const Cause kRouteSilent{"route_silent", "it gives no response, or its name does not resolve",
                          "Check the proxy's health checks, or the Service's endpoints.", kWriteRouteDown,
                          FaultLevel::kOutage};
 const Cause kRouteRejects{"route_rejects", "it responds with an error of the proxy, or of the server behind it", "",
@@ -253,7 +254,7 @@ const Cause kTooFewReplicas{"replicas",
                             kNoMaster};
 const Cause kSnapshotFailed{"rdb",
                             "it could not save its data to disk (RDB)",
-                            "Free space on its disk, then run BGSAVE there.",
+                            "Read in its log whether space, permissions or memory are lacking. Then run BGSAVE.",
                             "RedisRdbFailing",
                             FaultLevel::kOutage,
                             kNoMaster};
@@ -281,7 +282,7 @@ const Cause kNoMajority{"no_majority", "only a minority of the Sentinels respond
                         FaultLevel::kDanger};
 const Cause kSentinelsRejected{
     "sentinels_rejected",
-    "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user is missing or wrong",
+    "the master rejects the Sentinels, so they consider it down: their auth-pass or auth-user may be wrong",
     "Run SENTINEL SET NAME auth-pass PASSWORD on each Sentinel.", kFailoverNotPossible, FaultLevel::kDanger};
 const Cause kSentinelsCutOff{
     "sentinels_cut_off", "the Sentinels cannot reach the master, although it accepts writes, so they consider it down",
@@ -400,7 +401,7 @@ const Cause kSentinelMissing{"sentinel_missing", "this Sentinel does not report 
                              "Check on its host whether it runs, and start it if it does not.", "RedisSentinelMissing",
                              FaultLevel::kDefect};
 const Cause kGhostSentinel{
-    "ghost_sentinel", "this Sentinel is gone, but still counts towards the majority",
+    "ghost_sentinel", "this Sentinel does not report on the master, but still counts towards the majority",
     "Check that it is gone for good, and not only cut off. The runbook then says how to remove its entry.",
     "RedisGhostSentinel", FaultLevel::kDefect};
 const Cause kSentinelInTilt{"sentinel_in_tilt", "this Sentinel is in TILT, and takes no part in failovers", "",

@@ -25,7 +25,8 @@ const Cause kBehindProxy{
     "Allow requests from the exporter's address at the site.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kOtherAddressFails{"address_fails", "one address of its name fails, while another one serves", "",
                                "SiteDependencyDown", FaultLevel::kDefect};
-const Cause kOwnNetworkFails{"own_network_fails", "no anchor responds either, so the exporter's own network has failed",
+const Cause kOwnNetworkFails{"own_network_fails",
+                             "no anchor responds either, so the exporter's own network may be down",
                              "Check the network of the exporter's host.", "SiteNobodyLooking", FaultLevel::kDanger};
 const Cause kNameServerKeepsFailedSite{
     "name_server_keeps_failed_site", "still returns a site that is down, unlike another name server of the zone",
@@ -52,7 +53,7 @@ const Cause kFormerSiteDown{"former_site_down", "is down, and its clients have m
 const Cause kStandbyNotReady{"standby_not_ready", "fails the DNS provider's check, so DNS would not fail over to it",
                              "", "SiteStandbyNotReady", FaultLevel::kDanger};
 const Cause kStateUnknown{"state_unknown", "its state is unknown", "", "SiteNobodyLooking", FaultLevel::kDanger};
-const Cause kFailoverIsOverdue{"failover_overdue", "is down, and the DNS provider has not removed it in time", "",
+const Cause kFailoverIsOverdue{"failover_overdue", "is down, and DNS still returns it after the failover was due", "",
                                "SiteFailoverOverdue", FaultLevel::kOutage};
 const Cause kProviderCheckFails{"provider_check_fails", "serves clients, but fails the DNS provider's check",
                                 "Compare provider_url with what the provider checks, and let the exporter request it.",

@@ -23,7 +23,7 @@ constexpr Row kRows[] = {
     {Reason::kConnectTimeout, PollOutcome::kSilent, "connect_timeout", "no connection in time"},
     {Reason::kUnreachable, PollOutcome::kSilent, "unreachable", "the address is unreachable"},
     {Reason::kTlsTimeout, PollOutcome::kSilent, "tls_timeout", "connected, but no TLS handshake in time"},
-    {Reason::kTlsFailed, PollOutcome::kRefusingWork, "tls_failed", "does not speak TLS, or no supported version of it"},
+    {Reason::kTlsFailed, PollOutcome::kRefusingWork, "tls_failed", "the TLS handshake fails"},
     {Reason::kCertificateExpired, PollOutcome::kRefusingWork, "certificate_expired", "the certificate has expired"},
     // The likely cause is this host's clock: without a battery it is wrong until it has synchronised.
     {Reason::kCertificateNotYetValid, PollOutcome::kLocalError, "certificate_not_yet_valid",
@@ -65,8 +65,7 @@ constexpr Row kRows[] = {
     {Reason::kDependencyUnreported, PollOutcome::kRejectsExporter, "dependency_untold",
      "the response does not say whether a dependency is healthy"},
     {Reason::kGreetingWrong, PollOutcome::kRefusingWork, "greeting_wrong", "does not speak the expected protocol"},
-    {Reason::kGreetingRefused, PollOutcome::kRefusingWork, "greeting_refused",
-     "responds with an error: it is starting, busy or full"},
+    {Reason::kGreetingRefused, PollOutcome::kRefusingWork, "greeting_refused", "responds with an error"},
     {Reason::kNoReply, PollOutcome::kSilent, "no_reply", "no reply in time"},
     {Reason::kPacketTooLarge, PollOutcome::kRefusingWork, "packet_too_large",
      "a small ping passes, but not one of the configured size: an MTU on the way may be too small"},

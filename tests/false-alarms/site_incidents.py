@@ -343,7 +343,7 @@ def site_incident_paging_check_denied(scene: Scene) -> None:
     add_site(web, "http-request return status 403")
 
 
-@setup(pages="SiteNobodyLooking", says="own network has failed", up=None)
+@setup(pages="SiteNobodyLooking", says="own network may be down", up=None)
 def site_incident_own_link_fails(scene: Scene) -> None:
     """The exporter's own link fails, while the sites are healthy."""
     TwoSites(scene)

@@ -75,7 +75,7 @@ EXPECTED = {
     "sentinel/sentinels-restarted": Expected({"sentinel_missing", "no_events"}),
     "sentinel/exporter-restarted": Expected(set()),
     "sentinel/exporter-started-in-failover": Expected(NEW_MASTER),
-    "single-redis/restarted": Expected({"slow", "shutdown", "not_running", "loading"}, advice=(r"Start Redis there\.$",)),
+    "single-redis/restarted": Expected({"slow", "shutdown", "not_running", "loading"}, advice=(r"Start Redis there\.( If it already runs, check bind, port and the firewall\.)?$",)),
 
     "pihole/one-restarted": Expected(PIHOLE),
     "pihole/rolling-restart": Expected(PIHOLE),

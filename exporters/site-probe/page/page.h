@@ -20,7 +20,7 @@ inline std::optional<double> IfPositive(double value) { return value > 0 ? std::
 // Whether a check is down, or has been within a day. Only these have series on their outages, and a strip on the page.
 bool WasDownLately(const Service& check, const Now& now);
 
-inline constexpr char kIsolatedLead[] = "No anchor responds: the exporter's own network has failed.";
+inline constexpr char kIsolatedLead[] = "No anchor responds: the exporter's own network may be down.";
 Report StatusReport(const SitesSnapshot& snapshot);
 // The card that states whether the public name works now. This is a part of StatusReport().
 ReportCard HeadlineCard(const SitesSnapshot& snapshot);

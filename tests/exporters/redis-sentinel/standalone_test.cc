@@ -430,7 +430,8 @@ TEST(Standalone, OnlyAServerWithoutReplicasIsStartedWithoutACheck) {
     servers.Run(before);
     servers.RestartExporter();
     servers.Run({});
-    return RowOf(servers.Status().now, "Do now") == "Start Redis there.";
+    return RowOf(servers.Status().now, "Do now") ==
+           "Start Redis there. If it already runs, check bind, port and the firewall.";
   };
   EXPECT_TRUE(advises_start({{k1, MasterInfo()}}));
   EXPECT_FALSE(advises_start({{k1, MasterOf(k2)}, {k2, ReplicaOf(k1)}}));

@@ -69,9 +69,9 @@ TEST(StandaloneChecks, NameTheExportersOwnNetwork) {
   Step(sites, Anchor(1, "outside", false));
   for (const Reason reason : {Reason::kConnectTimeout, Reason::kNameFails}) {
     Step(sites, Check(3, kNoSite, "wiki", reason));
-    EXPECT_EQ(StateOfWiki(sites, 5), "no anchor responds either, so the exporter's own network has failed");
+    EXPECT_EQ(StateOfWiki(sites, 5), "no anchor responds either, so the exporter's own network may be down");
   }
-  EXPECT_EQ(ReportAt(sites, 5).now.lead, "No anchor responds: the exporter's own network has failed.");
+  EXPECT_EQ(ReportAt(sites, 5).now.lead, "No anchor responds: the exporter's own network may be down.");
 }
 
 TEST(StandaloneChecks, FailWithTheirZoneButNotWithTheResolver) {
