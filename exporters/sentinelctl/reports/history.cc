@@ -101,6 +101,20 @@ absl::Status UpdateLosses(const Prometheus& prometheus, double to, std::vector<O
   return absl::OkStatus();
 }
 
+// An exporter that returns reports the change that it has missed, however long ago another one observed it.
+void DropRepeatedChanges(std::vector<Outage>& outages) {
+  std::map<std::string, Change> last_by_service;
+  for (Outage& outage : outages) {
+    if (outage.change.to.empty()) continue;
+    Change& last = last_by_service[outage.Name()];
+    if (outage.change.kind == "unseen" && outage.change.from == last.from && outage.change.to == last.to)
+      outage.change = {};
+    else
+      last = outage.change;
+  }
+  std::erase_if(outages, [](auto& outage) { return !outage.was_down && outage.change.kind.empty(); });
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<Outage>> OutagesBetween(const Prometheus& prometheus, double from, double to,
@@ -120,6 +134,7 @@ absl::StatusOr<std::vector<Outage>> OutagesBetween(const Prometheus& prometheus,
   std::erase_if(outages, [&](auto& outage) { return outage.end < from || outage.start >= to; });
   outages = MergeOutages(std::move(outages));
   if (const absl::Status status = DropContradicted(prometheus, outages); !status.ok()) return status;
+  DropRepeatedChanges(outages);
   if (const absl::Status status = UpdateLosses(prometheus, to, outages); !status.ok()) return status;
   return outages;
 }
