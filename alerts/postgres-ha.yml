@@ -2031,10 +2031,6 @@ groups:
             unless on (namespace, env, environment, team, scope)
               ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"}
-          )
         for: 90s
         keep_firing_for: 1m
         labels:

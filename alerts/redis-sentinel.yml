@@ -1615,44 +1615,38 @@ groups:
       - alert: RedisNobodyLooking
         expr: >-
           (
-            (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_look_interval_seconds{service="redis",exported_service=""}
-              )
-              unless max by (namespace, env, environment, team, service, scope) (
-                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-              )
+            max by (namespace, env, environment, team, service, scope) (
+              ha_look_interval_seconds{service="redis",exported_service=""}
             )
-            or (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_look_interval_seconds{service="redis_rw",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
-                ) == 1
-              )
-              unless max by (namespace, env, environment, team, service, scope) (
-                ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
-              )
-            )
-            or (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_look_interval_seconds{service="redis",exported_service=""}
-              )
-              and on (namespace, env, environment, team, scope) label_replace(
-                (redis:new_clients_checked:fresh and present_over_time(redis:new_clients_checked:fresh[89s])) == 0,
-                "scope", "$1", "master_name", "(.+)"
-              )
-            )
-            or label_replace(
-              max by (namespace, env, environment, team, deployment) (redis_sentinel_unwatched_masters) > 0,
-              "scope", "$1", "deployment", "(.+)"
+            unless max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
             )
           )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNobodyLooking",alertstate="firing"}
+          or (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_look_interval_seconds{service="redis_rw",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) (
+              max by (namespace, env, environment, team, service, scope) (
+                ha_service_up{service="redis",exported_service=""} and present_over_time(ha_service_up[89s])
+              ) == 1
+            )
+            unless max by (namespace, env, environment, team, service, scope) (
+              ha_service_up{service="redis_rw",exported_service=""} and present_over_time(ha_service_up[89s])
+            )
+          )
+          or (
+            max by (namespace, env, environment, team, service, scope) (
+              ha_look_interval_seconds{service="redis",exported_service=""}
+            )
+            and on (namespace, env, environment, team, scope) label_replace(
+              (redis:new_clients_checked:fresh and present_over_time(redis:new_clients_checked:fresh[89s])) == 0,
+              "scope", "$1", "master_name", "(.+)"
+            )
+          )
+          or label_replace(
+            max by (namespace, env, environment, team, deployment) (redis_sentinel_unwatched_masters) > 0,
+            "scope", "$1", "deployment", "(.+)"
           )
         for: 90s
         keep_firing_for: 1m
@@ -1687,12 +1681,7 @@ groups:
       # After a start this may be the only alert, because the exporter learns the masters from the Sentinels. All exporters
       # give a deployment the same name.
       - alert: RedisNoSentinelAnswers
-        expr: >-
-          max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname="SiteFailoverAwaited",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"}
-          )
+        expr: max by (namespace, env, environment, team, deployment) (redis_sentinel_answering_sentinels) == 0
         for: 90s
         keep_firing_for: 1m
         labels:

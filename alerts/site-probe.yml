@@ -556,10 +556,11 @@ groups:
             )
           )
 
-      # Only for inhibit rules. Until the objective has passed, a failover may restore all services of the lost site. The
-      # shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A server that
-      # presents a bad certificate or any other error is not lost either. A refusal or a reset may come from a router in
-      # front of the site, and the provider's URL from a CDN.
+      # Only for inhibit rules. Until the objective has passed, a failover may restore all services of the lost site. It ends
+      # a minute after the objective, and keeps firing 15 s longer than the P1 alerts that it holds back. The shortest outage
+      # that an exporter reports. Older exporters report only its start, by their own clock. A server that presents a bad
+      # certificate or any other error is not lost either. A refusal or a reset may come from a router in front of the site,
+      # and the provider's URL from a CDN.
       - alert: SiteFailoverAwaited
         expr: >-
           (
@@ -579,8 +580,9 @@ groups:
                 "target_site", "$1", "scope", "(.+)"
               )
             )
-            <= on (namespace, env, environment, team) group_left ()
-              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+            <= on (namespace, env, environment, team) group_left () (
+              max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""}) - 15
+            )
           )
           and (site:active_down:fresh and present_over_time(site:active_down:fresh[89s]))
           unless (
@@ -590,7 +592,7 @@ groups:
               and present_over_time(site_check_failure_info[89s])
             )
           )
-        keep_firing_for: 1m
+        keep_firing_for: 75s
         labels:
           severity: none
           priority: none
@@ -738,8 +740,9 @@ groups:
 
       # A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
       # that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it have one while
-      # its database or Redis pages, because it recovers only after them. The shortest outage that an exporter reports. Older
-      # exporters report only its start, by their own clock. Thresholds: site:database_margin_seconds = 30.
+      # its database or Redis pages, because it recovers only after them. A page that was already older than the site's RTO
+      # when the site failed is about something else. The shortest outage that an exporter reports. Older exporters report
+      # only its start, by their own clock. Thresholds: site:database_margin_seconds = 30.
       - record: site:database_awaited
         expr: >-
           (
@@ -789,8 +792,14 @@ groups:
                 "target_site", "$1", "scope", "(.+)"
               )
             )
-            and on (namespace, env, environment, team)
-              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
+            > on (namespace, env, environment, team) group_left () (
+              time()
+              - max by (namespace, env, environment, team) (
+                ALERTS_FOR_STATE{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown"}
+                and ignoring (alertstate) ALERTS{alertstate="firing"}
+              )
+              - max by (namespace, env, environment, team) (ha_rto_objective_seconds{service="site",exported_service=""})
+            )
           )
 
       # How long all sites may be down. They get more time if one still responds, because the database may be failing over. A

@@ -98,6 +98,7 @@ SILENT_COLLECTORS = """label_replace(label_replace(label_replace(
 OUTAGES = f"{POSTGRES_DOWN}|PostgresClientsBlocked"
 NO_LEADER = {"PostgresNoLeader|PostgresPromoteByHand": "pg_cluster"}
 ON_ITS_SITE = "pg_cluster, target_site"
+# The page on the write route must outlast the alerts that it holds back, so it cannot end before this one.
 AWAITED = {"SiteFailoverAwaited": ""}
 CUT_OFF = {"SiteLinkDown": "target_site"}
 
@@ -1051,7 +1052,7 @@ RULES: list[Rule] = [
             standby's machine whether PostgreSQL runs, and read its log.{{ else }}The exporter runs, but would not notice a failure.
             The database may be healthy. The status page shows the error. Check the exporter's password, pg_hba.conf and the
             network.{{ end }}""",
-        dashboard=OVERVIEW, of="scope", covered_by=AWAITED),
+        dashboard=OVERVIEW, of="scope"),
 
     alert(
         "PostgresSiteNotMonitored", P1, for_="3m", site=TARGET_SITE,

@@ -24,6 +24,7 @@ MARKER = "redis_sentinel_answering_sentinels or redis_sentinel_replication_lag_o
 OUTAGES = f"{REDIS_DOWN}|RedisBehindLink|RedisLostWithSite"
 # For the alerts on errors that the outage itself causes. Their counters show it for minutes afterwards.
 DURING_OUTAGE = {f"{REDIS_DOWN}|RedisSplitBrain": "master_name"}
+# The page on the write route must outlast the alerts that it holds back, so it cannot end before this one.
 AWAITED = {"SiteFailoverAwaited": ""}
 WITH_MASTER = "* on (job, instance, node) group_left (master_name) redis:set_of_node"
 OF_DEPLOYMENT = "{{ with $labels.deployment }} (deployment {{ . }}){{ end }}"
@@ -775,7 +776,7 @@ RULES: list[Rule] = [
         description="""
             The exporter runs, but would not notice a failure""" + all_causes(causes("redis")) + """.
             Redis may be healthy. The exporter's status page shows the reason.""",
-        dashboard=OVERVIEW, of="scope", covered_by=AWAITED),
+        dashboard=OVERVIEW, of="scope"),
 
     alert(
         "RedisNoSentinelAnswers", P1, for_="90s",
@@ -789,7 +790,7 @@ RULES: list[Rule] = [
             The exporter runs, but every Sentinel of this deployment rejects it or does not respond. Masters, their
             addresses and failovers are unknown. Either all Sentinels are down, or the exporter's password, its rights
             or the network are wrong. Try a Sentinel from the exporter's host.""",
-        dashboard=OVERVIEW, covered_by=AWAITED),
+        dashboard=OVERVIEW),
 
     *no_exporter("Redis", "redis-sentinel", MARKER, "Redis is"),
 

@@ -220,12 +220,12 @@ RULES: list[Rule] = [
               check!="provider",
               reason!~"name_.*|connect_.*|unreachable|tls_timeout|no_answer|no_reply|reset|address_denied|proxy_failed|ours"}))"""),
     alert(
-        "SiteFailoverAwaited", FOR_ALERTMANAGER, keep="1m", site=TARGET_SITE,
+        "SiteFailoverAwaited", FOR_ALERTMANAGER, keep="75s", site=TARGET_SITE,
         why="""
             Only for inhibit rules. Until the objective has passed, a failover may restore all services of the lost
-            site.""",
+            site. It ends a minute after the objective, and keeps firing 15 s longer than the P1 alerts that it holds back.""",
         expr="""
-            site:outage_seconds <= on () group_left () max(ha_rto_objective_seconds{service="site"})
+            site:outage_seconds <= on () group_left () max(ha_rto_objective_seconds{service="site"}) - 15
             and on (target_site) site:active_down:fresh
             unless on (target_site) site:responding:fresh""",
         summary="{{ $labels.target_site }}: unreachable for {{ $value | humanizeDuration }}, a failover is expected",
@@ -306,7 +306,8 @@ RULES: list[Rule] = [
         why="""
             A restart or upgrade of a database may take as long as its RTO, and PostgresNoLeader pages if it takes longer. A site
             that responds with errors meanwhile has no page of its own, until its own RTO has passed. Nor does it
-            have one while its database or Redis pages, because it recovers only after them.""",
+            have one while its database or Redis pages, because it recovers only after them. A page that was already older than
+            the site's RTO when the site failed is about something else.""",
         expr=f"""
             site:outage_seconds < on () group_left () max(ha_rto_objective_seconds{{service="site"}})
             and on () (
@@ -314,7 +315,9 @@ RULES: list[Rule] = [
               < on (scope) group_left () max by (scope) (ha_rto_objective_seconds{{service="postgres"}})
                 + scalar(site:database_margin_seconds)
             )
-            or site:outage_seconds and on () ALERTS{{alertname=~"{SERVICE_DOWN}",alertstate="firing"}}"""),
+            or site:outage_seconds > on () group_left ()
+              time() - max(ALERTS_FOR_STATE{{alertname=~"{SERVICE_DOWN}"}} and ignoring (alertstate) ALERTS{{alertstate="firing"}})
+              - max(ha_rto_objective_seconds{{service="site"}})"""),
     record(
         "site:all_down_patience_seconds",
         why="How long all sites may be down. They get more time if one still responds, because the database may be failing over.",

@@ -1,5 +1,5 @@
 # Alerts that do not begin while the alert on their cause fires, and those on the parts of a lost site.
-rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/backup-status.yml, addresses.rules]
+rule_files: [../../alerts/site-probe.yml, ../../alerts/postgres-ha.yml, ../../alerts/redis-sentinel.yml, ../../alerts/backup-status.yml, addresses.rules]
 evaluation_interval: 15s
 tests:
   - name: "PostgresHungPostmaster: waits for the page on the leader, and then fires only in b, whose fault remains"
@@ -49,6 +49,10 @@ tests:
       - {series: 'ha_service_up{service="site",scope="s",env="b"}', values: 0x40}
       - {series: 'ha_open_outage_seconds{service="site",scope="s",env="b"}', values: 0+15x40}
       - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="a"}', values: 1x19 stale}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="a"}', values: 120x40}
+      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r",env="a"}', values: 0x19 stale}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all",env="b"}', values: 120x40}
+      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r",env="b"}', values: 0x19 stale}
       - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r",env="b"}', values: 1x19 stale}
     promql_expr_test:
       - eval_time: 4m
@@ -56,6 +60,53 @@ tests:
       - eval_time: 5m
         expr: 'count by (env) (ALERTS{alertname="SiteDown",alertstate="firing"})'
         exp_samples: [{labels: '{env="b"}', value: 1}]
+
+  - name: "SiteDown: a Redis that has paged since long before the site failed is no excuse"
+    interval: 15s
+    input_series:
+      - {series: 'site_info{target_site="s",role="preferred"}', values: 1x40}
+      - {series: 'site_down_objective_seconds', values: 15x40}
+      - {series: 'ha_rto_objective_seconds{service="site",scope="all"}', values: 120x40}
+      - {series: 'site_http_status_code{target_site="s",check="public"}', values: 200x15 503x24}
+      - {series: 'ha_service_up{service="site",scope="t"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="s"}', values: 1x15 0x24}
+      - {series: 'ha_open_outage_seconds{service="site",scope="s"}', values: _x16 0+15x24}
+      - {series: 'ALERTS{alertname="RedisNoMaster",alertstate="firing",master_name="r"}', values: 1x40}
+      - {series: 'ALERTS_FOR_STATE{alertname="RedisNoMaster",master_name="r"}', values: 0x40}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count(ALERTS{alertname="SiteDown",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: "PostgresNobodyLooking: its wait runs while a site's failover is awaited"
+    interval: 15s
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="postgres",scope="p"}', values: 1x12}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count(ALERTS{alertname="PostgresNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: "RedisNobodyLooking: its wait runs while a site's failover is awaited"
+    interval: 15s
+    input_series:
+      - {series: 'ha_look_interval_seconds{service="redis",scope="r"}', values: 1x12}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count(ALERTS{alertname="RedisNobodyLooking",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: "RedisNoSentinelAnswers: its wait runs while a site's failover is awaited"
+    interval: 15s
+    input_series:
+      - {series: 'redis_sentinel_answering_sentinels{deployment="d"}', values: 0x12}
+      - {series: 'ALERTS{alertname="SiteFailoverAwaited",alertstate="firing",target_site="s"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count(ALERTS{alertname="RedisNoSentinelAnswers",alertstate="firing"})'
+        exp_samples: [{labels: '{}', value: 1}]
 
   - name: "PostgresTargetSilent: quiet for the HAProxy of a site without members in a; in b it is on the site that is up"
     interval: 15s
