@@ -441,6 +441,16 @@ groups:
   - name: backup-status-slow
     interval: 1m
     rules:
+      - record: backup:silent_sites
+        expr: >-
+          group by (namespace, env, environment, team, target_site) (
+            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+            and on (namespace, env, environment, team, target_site) (
+              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            )
+            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+          )
+
       - alert: BackupCopiesLate
         expr: >-
           (
@@ -449,16 +459,12 @@ groups:
             ) > 0
           )
           unless on (namespace, env, environment, team, target_site) (
-            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            and on (namespace, env, environment, team, target_site) (
-              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            backup:silent_sites
+            or (
+              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site)
+                ALERTS{alertname="BackupCopiesLate",alertstate="firing"}
             )
-            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="BackupCopiesLate",alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 1m
@@ -580,16 +586,12 @@ groups:
             ) == 0
           )
           unless on (namespace, env, environment, team, target_site) (
-            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            and on (namespace, env, environment, team, target_site) (
-              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            backup:silent_sites
+            or (
+              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site)
+                ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"}
             )
-            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-          )
-          unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="BackupPlaceUnreadable",alertstate="firing"}
           )
         for: 15m
         keep_firing_for: 1m
@@ -670,10 +672,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
       - record: backup:exporters_out_of_reach
         expr: >-
-          count by (namespace, env, environment, team) (
+          count by (namespace, env, environment, team, job, instance) (
             label_replace(up{job="backup-status"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
@@ -684,7 +686,6 @@ groups:
               )
             )
           )
-          == count by (namespace, env, environment, team) (up{job="backup-status"})
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
@@ -739,7 +740,10 @@ groups:
               )
             )
           )
-          unless backup:exporters_out_of_reach
+          unless (
+            sum by (namespace, env, environment, team) (backup:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="backup-status"})
+          )
         for: 15m
         keep_firing_for: 2m
         labels:
@@ -793,7 +797,7 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 last_over_time(ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}[8m])
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  group by (namespace, env, environment, team, scope, cause_alert) (
+                  (
                     ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
@@ -807,10 +811,8 @@ groups:
                 )
               )
               and on (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                )
+                ha_cause_level_info{service=~"backup",cause_level!="note",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
                     ALERTS{component="backup",alertstate="firing",alertname!="BackupNeedsAttention"},
@@ -830,35 +832,30 @@ groups:
                 and present_over_time(ha_cause_level_info[89s])
                 unless (
                   ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable",exported_service=""}
-                  and on (namespace, env, environment, team) (
-                    site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-                    and on (namespace, env, environment, team, target_site) (
-                      max by (namespace, env, environment, team, target_site) (site_check_up) == 0
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
+                  and on (namespace, env, environment, team) backup:silent_sites
                 )
-                unless on (namespace, env, environment, team, scope, cause_alert) backup:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) backup:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                  and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"backup",exported_service=""}
-                    unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  backup:active_alerts
+                  or (
+                    ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    and on (namespace, env, environment, team, scope) (
+                      ha_service_up{service=~"backup",exported_service=""}
+                      unless on (namespace, env, environment, team, job, instance, scope)
+                        ha_cause_level_info{service=~"backup",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    )
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
                 ha_open_outage_seconds{service=~"backup",exported_service=""} < ha_rto_objective_seconds{exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                backup:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                unless on (namespace, env, environment, team, scope)
-                  label_replace(
+                or (
+                  backup:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                  unless on (namespace, env, environment, team, scope) label_replace(
                     ALERTS{alertname="BackupNeedsAttention",alertstate="firing"},
                     "scope", "$1", "backup", "(.+)"
                   )
+                )
               )
               unless on (namespace, env, environment, team) (
                 backup:active_alerts{alertstate="firing",severity="critical",scope=""}
@@ -932,8 +929,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_active{exported_service!="",exported_service=~"backup"}
-              and present_over_time(ha_active{exported_service!=""}[89s]),
+              ha_active{exported_service=~"backup"} and present_over_time(ha_active{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -942,8 +938,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_info{exported_service!="",exported_service=~"backup"}
-              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              ha_cause_info{exported_service=~"backup"} and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -952,7 +947,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_level_info{exported_service!="",exported_service=~"backup"}
+              ha_cause_level_info{exported_service=~"backup"}
               and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -962,7 +957,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failovers_total{exported_service!="",exported_service=~"backup"}
+              ha_failovers_total{exported_service=~"backup"}
               and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -972,7 +967,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"backup"}
+              ha_look_interval_seconds{exported_service=~"backup"}
               and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -982,7 +977,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_seconds{exported_service!="",exported_service=~"backup"}
+              ha_open_outage_seconds{exported_service=~"backup"}
               and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -992,7 +987,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service!="",exported_service=~"backup"}
+              ha_rto_objective_seconds{exported_service=~"backup"}
               and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1002,8 +997,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_service_up{exported_service!="",exported_service=~"backup"}
-              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              ha_service_up{exported_service=~"backup"} and present_over_time(ha_service_up{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -1012,7 +1006,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_unavailable_seconds_total{exported_service!="",exported_service=~"backup"}
+              ha_unavailable_seconds_total{exported_service=~"backup"}
               and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )

@@ -191,7 +191,7 @@ groups:
               )
             )
             and on (namespace, env, environment, team, service, scope) (
-              group by (namespace, env, environment, team, service, scope, target_site) (
+              (
                 label_join(
                   last_over_time(ha_cause_info{cause="site_silent",exported_service=""}[90s]),
                   "target_site", "", "who"
@@ -226,12 +226,14 @@ groups:
                 or ALERTS{alertname="SiteLinkDown"}
               )
               unless on (namespace, env, environment, team, target_site) (
-                min_over_time(site_check_up{check!="public",check!="provider"}[90s]) == 1 and site_check_up
-                and site_check_up offset 1m
-              )
-              unless on (namespace, env, environment, team, target_site) label_join(
-                min_over_time(ha_service_up{service="site",exported_service=""}[2m]) == 0,
-                "target_site", "", "scope"
+                (
+                  min_over_time(site_check_up{check!="public",check!="provider"}[90s]) == 1 and site_check_up
+                  and site_check_up offset 1m
+                )
+                or label_join(
+                  min_over_time(ha_service_up{service="site",exported_service=""}[2m]) == 0,
+                  "target_site", "", "scope"
+                )
               )
             )
             unless on (namespace, env, environment, team, service, scope) (

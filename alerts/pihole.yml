@@ -24,7 +24,7 @@ groups:
             max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
             or (
               min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
+                pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
               ) == 1
             )
           )
@@ -299,7 +299,7 @@ groups:
             ha_cause_level_info{service="dns",cause_level="defect",exported_service=""}
             and present_over_time(ha_cause_level_info[89s])
           )
-          unless on (namespace, env, environment, team) group by (namespace, env, environment, team, scope) (
+          unless on (namespace, env, environment, team) (
             ha_cause_level_info{cause_alert="PiholeNobodyLooking",exported_service=""}
             and present_over_time(ha_cause_level_info[89s])
           )
@@ -320,15 +320,11 @@ groups:
                 "scope", "$1", "pihole", "(.+)"
               )
               or label_replace(
-                max by (namespace, env, environment, team) (
-                  max by (namespace, env, environment, team, pihole) (
-                    pihole_dns_up and present_over_time(pihole_dns_up[89s])
-                  )
-                ),
+                max by (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s])),
                 "scope", "all", "", ""
               )
+              or pihole:only_defective
             )
-            unless on (namespace, env, environment, team, scope) pihole:only_defective
           )
           or (
             max by (namespace, env, environment, team, service, scope) (
@@ -341,8 +337,7 @@ groups:
             unless on (namespace, env, environment, team, service, scope) (
               ha_service_up{service="dns_route",exported_service=""} and present_over_time(ha_service_up[89s])
             )
-            and on (namespace, env, environment, team)
-              max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
+            and on (namespace, env, environment, team) (pihole_dns_up and present_over_time(pihole_dns_up[89s]))
           )
         for: 90s
         keep_firing_for: 1m
@@ -370,10 +365,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
       - record: pihole:exporters_out_of_reach
         expr: >-
-          count by (namespace, env, environment, team) (
+          count by (namespace, env, environment, team, job, instance) (
             label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
@@ -384,7 +379,6 @@ groups:
               )
             )
           )
-          == count by (namespace, env, environment, team) (up{job="pihole"})
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
@@ -426,7 +420,10 @@ groups:
             )
             or (absent(up{job="pihole"}) unless on () last_over_time(pihole_drift_objective_seconds[1d]))
           )
-          unless pihole:exporters_out_of_reach
+          unless (
+            sum by (namespace, env, environment, team) (pihole:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="pihole"})
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -513,30 +510,21 @@ groups:
               )
             )
             or (
-              0 * ha_look_interval_seconds{service="dns",scope="all",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
+              0
+              * (
                 (
-                  0 * ha_look_interval_seconds{exported_service=""}
+                  0 * ha_look_interval_seconds{service="dns",scope="all",exported_service=""}
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        sentinel_exporter_start_time_seconds
+                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="pihole"})
                         - on (namespace, env, environment, team, job, instance) group_left ()
                           max by (namespace, env, environment, team, job, instance) (
                             sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                           )
                       )
                       or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="pihole"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="pihole"}
-                      )
+                      or process_start_time_seconds{job="pihole"}
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
@@ -554,22 +542,23 @@ groups:
             )
           )
 
+      - record: pihole:outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
+          )
+
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: pihole:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
-            )
-            < time() - 90
-          )
+          (pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s])) < time() - 90
           and (
             (pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s]))
             <= max by (namespace, env, environment, team, service, scope) (
@@ -583,16 +572,7 @@ groups:
         expr: >-
           pihole:last_outage_low_seconds and present_over_time(pihole:last_outage_low_seconds[89s])
           unless (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="dns",scope="all",exported_service=""}
-            )
+            (pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s]))
             < max_over_time(pihole:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -600,16 +580,7 @@ groups:
       # exporters' series.
       - record: pihole:missed_outage_end_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
+          pihole:outage_end_timestamp_seconds and present_over_time(pihole:outage_end_timestamp_seconds[89s])
           and (
             (pihole:reportable_outage_seconds and present_over_time(pihole:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -680,9 +651,7 @@ groups:
           and on (namespace, env, environment, team) (
             max_over_time(pihole:none_resolves_seconds[70m])
             >= on (namespace, env, environment, team) group_left () max by (namespace, env, environment, team) (
-              max by (namespace, env, environment, team, service, scope) (
-                ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
-              )
+              ha_rto_objective_seconds{service="dns",scope="all",exported_service=""}
             )
           )
         keep_firing_for: 2m
@@ -712,7 +681,7 @@ groups:
           max by (namespace, env, environment, team, pihole) (pihole_dns_up and present_over_time(pihole_dns_up[89s])) == 0
           unless on (namespace, env, environment, team, pihole) (
             min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
+              pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
             ) == 1
           )
         for: 90s
@@ -726,10 +695,9 @@ groups:
           summary: >-
             {{ $labels.pihole }}: does not resolve names{{ range printf "min by (pihole, state)
             (pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q} and
-            present_over_time(pihole_state{pihole=%q,namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
-            $labels.namespace $labels.env $labels.environment $labels.team $labels.pihole $labels.namespace $labels.env
-            $labels.environment $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with printf "group by (cause, who,
-            is)
+            present_over_time(pihole_state{namespace=%q,env=%q,environment=%q,team=%q}[89s])) == 1" $labels.pihole
+            $labels.namespace $labels.env $labels.environment $labels.team $labels.namespace $labels.env $labels.environment
+            $labels.team | query }}, {{ .Labels.state }}{{ end }}{{ with printf "group by (cause, who, is)
             (ha_cause_level_info{service=~'dns|dns_route',scope=%q,cause_alert=~'PiholeDown',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.pihole $labels.namespace $labels.env $labels.environment $labels.team | query | sortByLabel "who" |
             sortByLabel "cause" }}{{ with first . }}: {{ .Labels.is }}{{ with .Labels.who }} ({{ . }}){{ end }}{{ end }}{{
@@ -748,7 +716,7 @@ groups:
       - alert: PiholeUpstreamDead
         expr: >-
           min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
+            pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
           ) == 1
         for: 2m
         keep_firing_for: 1m
@@ -904,7 +872,7 @@ groups:
                 )
                 or (
                   min by (namespace, env, environment, team, pihole, state) (
-                    pihole_state{state="upstream_dead"} and present_over_time(pihole_state{state="upstream_dead"}[89s])
+                    pihole_state{state="upstream_dead"} and present_over_time(pihole_state[89s])
                   ) == 1
                 )
               )
@@ -923,8 +891,7 @@ groups:
               )
               unless on (namespace, env, environment, team) (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{scope!="all",service="dns",exported_service=""}
-                  and present_over_time(ha_service_up{scope!="all",exported_service=""}[89s])
+                  ha_service_up{scope!="all",service="dns",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               ),
               "pihole", "$1", "route", "(.+)"
@@ -932,7 +899,7 @@ groups:
             or (
               max by (namespace, env, environment, team, pihole) (
                 min by (namespace, env, environment, team, pihole, state) (
-                  pihole_state{state="filtering_broken"} and present_over_time(pihole_state{state="filtering_broken"}[89s])
+                  pihole_state{state="filtering_broken"} and present_over_time(pihole_state[89s])
                 )
               ) == 1
             )
@@ -972,7 +939,7 @@ groups:
         expr: >-
           (
             min by (namespace, env, environment, team, pihole, state) (
-              pihole_state{state="api_dead_dns_alive"} and present_over_time(pihole_state{state="api_dead_dns_alive"}[89s])
+              pihole_state{state="api_dead_dns_alive"} and present_over_time(pihole_state[89s])
             ) == 1
           )
           or (
@@ -983,7 +950,7 @@ groups:
             )
             and on (namespace, env, environment, team, pihole) (
               min by (namespace, env, environment, team, pihole, state) (
-                pihole_state{state="ok"} and present_over_time(pihole_state{state="ok"}[89s])
+                pihole_state{state="ok"} and present_over_time(pihole_state[89s])
               ) == 1
             )
           )
@@ -1017,7 +984,7 @@ groups:
       - alert: PiholeApiDenied
         expr: >-
           min by (namespace, env, environment, team, pihole, state) (
-            pihole_state{state="api_denied"} and present_over_time(pihole_state{state="api_denied"}[89s])
+            pihole_state{state="api_denied"} and present_over_time(pihole_state[89s])
           ) == 1
         for: 15m
         keep_firing_for: 1m
@@ -1232,17 +1199,7 @@ groups:
               and on (namespace, env, environment, team) pihole_drift_objective_seconds
             )
           )
-          unless on (namespace, env, environment, team, job, instance) (
-            label_replace(up{job="pihole"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site)
-                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
-              unless on (namespace, env, environment, team, target_site) (
-                site_observer_info and present_over_time(site_observer_info[89s])
-              )
-            )
-          )
+          unless pihole:exporters_out_of_reach
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -1295,7 +1252,7 @@ groups:
                   ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}[8m]
                 )
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  group by (namespace, env, environment, team, scope, cause_alert) (
+                  (
                     ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
@@ -1309,10 +1266,8 @@ groups:
                 )
               )
               and on (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                )
+                ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_level!="note",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
                     ALERTS{component="dns",alertstate="firing",alertname!="PiholeNeedsAttention"},
@@ -1335,28 +1290,31 @@ groups:
                   ha_cause_level_info{service="dns_route",exported_service=""}
                   and on (namespace, env, environment, team, cause_alert) pihole:active_alerts
                 )
-                unless on (namespace, env, environment, team, scope, cause_alert) pihole:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) pihole:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                  and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                    unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  pihole:active_alerts
+                  or (
+                    ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    and on (namespace, env, environment, team, scope) (
+                      ha_service_up{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                      unless on (namespace, env, environment, team, job, instance, scope)
+                        ha_cause_level_info{service=~"dns|dns_route|dns_redundancy",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    )
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
-                ha_open_outage_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
-                < ha_rto_objective_seconds{exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                pihole:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                unless on (namespace, env, environment, team, scope)
-                  label_replace(
+                (
+                  ha_open_outage_seconds{service=~"dns|dns_route|dns_redundancy",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""}
+                )
+                or (
+                  pihole:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                  unless on (namespace, env, environment, team, scope) label_replace(
                     ALERTS{alertname="PiholeNeedsAttention",alertstate="firing"},
                     "scope", "$1", "pihole", "(.+)"
                   )
+                )
               )
               unless on (namespace, env, environment, team) (
                 pihole:active_alerts{alertstate="firing",severity="critical",scope=""}
@@ -1428,7 +1386,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_active{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_active{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_active{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1438,7 +1396,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_info{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_cause_info{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1448,7 +1406,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_level_info{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_cause_level_info{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1458,7 +1416,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_downtime_ratio{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_downtime_ratio{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1468,7 +1426,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failovers_total{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_failovers_total{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1478,7 +1436,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1488,7 +1446,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_last_outage_low_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1498,7 +1456,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_last_outage_start_timestamp_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1508,7 +1466,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_look_interval_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1518,7 +1476,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_open_outage_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1528,7 +1486,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_rto_objective_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1538,7 +1496,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_service_up{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_service_up{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_service_up{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1548,7 +1506,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_since_last_failure_seconds{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_since_last_failure_seconds{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -1558,7 +1516,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_unavailable_seconds_total{exported_service!="",exported_service=~"dns|dns_route|dns_redundancy"}
+              ha_unavailable_seconds_total{exported_service=~"dns|dns_route|dns_redundancy"}
               and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )

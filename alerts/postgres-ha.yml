@@ -167,31 +167,26 @@ groups:
               group by (namespace, env, environment, team, target_site) (
                 postgres_ha_member_state{state=~"timeout|unreachable"} == 1
               )
-              and on (namespace, env, environment, team, target_site)
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_join(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and present_over_time(ha_cause_info[89s]),
-                    "target_site", "", "who"
-                  )
-                )
+              and on (namespace, env, environment, team, target_site) label_join(
+                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
+              )
               unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
             )
           )
           unless on (namespace, env, environment, team, target_site) (
-            group by (namespace, env, environment, team, target_site) (
+            (
               (
-                (
-                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                  and present_over_time(postgres_ha_member_state[89s])
-                ) == 1
-              )
-              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-              or (
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, master_name, node) (
-                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                )
+                postgres_ha_member_state{state=~"primary|read_only|standby"}
+                and present_over_time(postgres_ha_member_state[89s])
+              ) == 1
+            )
+            or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+            or (
+              redis_sentinel_node_site_info
+              and on (namespace, env, environment, team, master_name, node) (
+                (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
               )
             )
             or (site_observer_info and present_over_time(site_observer_info[89s]))
@@ -240,19 +235,17 @@ groups:
                           or (
                             last_over_time(postgres:unreached_sites[1m])
                             and on (namespace, env, environment, team, target_site) (
-                              group by (namespace, env, environment, team, target_site) (
+                              (
                                 (
-                                  (
-                                    postgres_ha_member_state{state=~"primary|read_only|standby"}
-                                    and present_over_time(postgres_ha_member_state[89s])
-                                  ) == 1
-                                )
-                                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                                or (
-                                  redis_sentinel_node_site_info
-                                  and on (namespace, env, environment, team, master_name, node) (
-                                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                                  )
+                                  postgres_ha_member_state{state=~"primary|read_only|standby"}
+                                  and present_over_time(postgres_ha_member_state[89s])
+                                ) == 1
+                              )
+                              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                              or (
+                                redis_sentinel_node_site_info
+                                and on (namespace, env, environment, team, master_name, node) (
+                                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                                 )
                               )
                               or (site_observer_info and present_over_time(site_observer_info[89s]))
@@ -274,17 +267,12 @@ groups:
                     )
                     and on (namespace, env, environment, team, target_site) (
                       (
-                        group by (namespace, env, environment, team, target_site) (
-                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        and on (namespace, env, environment, team, target_site) label_join(
+                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                          and present_over_time(ha_cause_info[89s]),
+                          "target_site", "", "who"
                         )
-                        and on (namespace, env, environment, team, target_site)
-                          group by (namespace, env, environment, team, scope, target_site) (
-                            label_join(
-                              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                              and present_over_time(ha_cause_info[89s]),
-                              "target_site", "", "who"
-                            )
-                          )
                         unless on (namespace, env, environment, team, target_site)
                           site_check_up{check!="public",check!="provider"}
                       )
@@ -346,7 +334,7 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[89s])
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres"}
@@ -355,8 +343,7 @@ groups:
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
+                  ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               )
             )
@@ -366,9 +353,7 @@ groups:
           )
           unless on (namespace, env, environment, team, scope) (
             (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
-          )
-          unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and present_over_time(postgres:behind_link[89s])
+            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
           )
         keep_firing_for: 2m
         labels:
@@ -424,7 +409,7 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds{service="postgres",exported_service=""}[89s])
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres"}
@@ -433,24 +418,22 @@ groups:
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
+                  ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               )
             ) > 15
           )
           and on (namespace, env, environment, team, scope)
             ha_cause_info{service="postgres",cause="only_by_hand",exported_service=""}
-          unless on (namespace, env, environment, team, scope)
+          unless on (namespace, env, environment, team, scope) (
             ha_cause_info{service="postgres",cause=~"about_to_take_over|not_taken_over",exported_service=""}
-          unless on (namespace, env, environment, team, scope) (
-            postgres:behind_link and present_over_time(postgres:behind_link[89s])
-          )
-          unless on (namespace, env, environment, team, scope) (
-            (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
-            unless on (namespace, env, environment, team, scope) label_replace(
-              ALERTS{alertname="SiteLost"} and present_over_time(ALERTS[89s]),
-              "scope", "$1", "pg_cluster", "(.+)"
+            or (postgres:behind_link and present_over_time(postgres:behind_link[89s]))
+            or (
+              (postgres:planned_outage and present_over_time(postgres:planned_outage[89s])) >= time()
+              unless on (namespace, env, environment, team, scope) label_replace(
+                ALERTS{alertname="SiteLost"} and present_over_time(ALERTS[89s]),
+                "scope", "$1", "pg_cluster", "(.+)"
+              )
             )
           )
         keep_firing_for: 150s
@@ -636,7 +619,7 @@ groups:
               min by (namespace, env, environment, team, service, scope) (
                 (
                   ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                  and present_over_time(ha_open_outage_seconds{service="postgres_rw",exported_service=""}[89s])
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
                 or (
                   postgres:outage_seconds:old_exporters{service="postgres_rw"}
@@ -645,8 +628,7 @@ groups:
               )
               and (
                 max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres_rw",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres_rw",exported_service=""}[89s])
+                  ha_service_up{service="postgres_rw",exported_service=""} and present_over_time(ha_service_up[89s])
                 ) == 0
               )
               and (postgres:routes_at_fault{service="postgres_rw"} and present_over_time(postgres:routes_at_fault[89s]))
@@ -698,7 +680,7 @@ groups:
                 min by (namespace, env, environment, team, service, scope) (
                   (
                     ha_open_outage_seconds{service="postgres_rw",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds{service="postgres_rw",exported_service=""}[89s])
+                    and present_over_time(ha_open_outage_seconds[89s])
                   )
                   or (
                     postgres:outage_seconds:old_exporters{service="postgres_rw"}
@@ -707,8 +689,7 @@ groups:
                 )
                 and (
                   max by (namespace, env, environment, team, service, scope) (
-                    ha_service_up{service="postgres_rw",exported_service=""}
-                    and present_over_time(ha_service_up{service="postgres_rw",exported_service=""}[89s])
+                    ha_service_up{service="postgres_rw",exported_service=""} and present_over_time(ha_service_up[89s])
                   ) == 0
                 )
                 and (postgres:routes_at_fault{service="postgres_rw"} and present_over_time(postgres:routes_at_fault[89s]))
@@ -1162,10 +1143,7 @@ groups:
           unless (
             max by (namespace, env, environment, team, pg_cluster) (
               label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                ),
+                ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
             ) == 1
@@ -1192,22 +1170,26 @@ groups:
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_replication_lag_objective_seconds)
           )
-          unless on (namespace, env, environment, team, pg_cluster, member) postgres:lagging_on_purpose
-          unless on (namespace, env, environment, team, pg_cluster, member) label_replace(
-            label_replace(
-              ha_cause_level_info{service="postgres",cause="data_old",cause_alert="PostgresNoFailoverCandidate",exported_service=""},
-              "pg_cluster", "$1", "scope", "(.+)"
-            ),
-            "member", "$1", "who", "(.+)"
+          unless on (namespace, env, environment, team, pg_cluster, member) (
+            postgres:lagging_on_purpose
+            or label_replace(
+              label_replace(
+                ha_cause_level_info{service="postgres",cause="data_old",cause_alert="PostgresNoFailoverCandidate",exported_service=""},
+                "pg_cluster", "$1", "scope", "(.+)"
+              ),
+              "member", "$1", "who", "(.+)"
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_diverged == 1
           unless postgres:unused_broken_standby
           unless postgres:delayed_on_purpose
-          unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
+            postgres:leader_out_of_reach
+            or (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+              unless on (namespace, env, environment, team, pg_cluster)
+                ALERTS{alertname="PostgresReplicationLag",alertstate="firing"}
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname=~"PostgresNoFailoverCandidate|PostgresSiteWithoutStandby|SiteLost",alertstate="firing"}
@@ -1321,33 +1303,35 @@ groups:
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             (
-              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-              ) == 0
+              (
+                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                  postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+                ) == 0
+              )
+              and on (namespace, env, environment, team, pg_cluster, member) label_replace(
+                label_replace(
+                  postgres_ha_replication_sender_state{state="streaming"},
+                  "standby", "$1", "exported_standby", "(.+)"
+                ) == 1,
+                "member", "$1", "standby", "(.+)"
+              )
             )
-            and on (namespace, env, environment, team, pg_cluster, member) label_replace(
-              label_replace(
-                postgres_ha_replication_sender_state{state="streaming"},
-                "standby", "$1", "exported_standby", "(.+)"
-              ) == 1,
-              "member", "$1", "standby", "(.+)"
-            )
-          )
-          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-            (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
-            and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
-            )
-            unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
-              label_replace(
-                ha_cause_level_info{service="postgres",cause_alert="PostgresSiteWithoutStandby",exported_service=""},
-                "pg_cluster", "$1", "scope", "(.+)"
-              ),
-              "member", "$1", "who", "(.+)"
+            or (
+              (postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])) == 0
+              and on (namespace, env, environment, team, job, instance, pg_cluster, member) label_replace(
+                label_replace(
+                  ha_cause_level_info{service="postgres",cause_alert="PostgresStandbyMissing",exported_service=""},
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "member", "$1", "who", "(.+)"
+              )
+              unless on (namespace, env, environment, team, job, instance, pg_cluster) label_replace(
+                label_replace(
+                  ha_cause_level_info{service="postgres",cause_alert="PostgresSiteWithoutStandby",exported_service=""},
+                  "pg_cluster", "$1", "scope", "(.+)"
+                ),
+                "member", "$1", "who", "(.+)"
+              )
             )
           )
 
@@ -1408,11 +1392,9 @@ groups:
                 or (
                   max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                   and on (namespace, env, environment, team, pg_cluster) (
-                    max by (namespace, env, environment, team, pg_cluster) (
-                      postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                      unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                        postgres_ha_patroni_role{role="standby_leader"} == 1
-                      )
+                    postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                    unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                      postgres_ha_patroni_role{role="standby_leader"} == 1
                     )
                     unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
                   )
@@ -1463,10 +1445,7 @@ groups:
           and on (namespace, env, environment, team, pg_cluster) (
             max by (namespace, env, environment, team, pg_cluster) (
               label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                ),
+                ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
             ) == 1
@@ -1482,10 +1461,9 @@ groups:
                 "target_site", "$1", "who", "site (.+)"
               )
             )
-            unless on (namespace, env, environment, team, pg_cluster, target_site)
-              max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-              )
+            unless on (namespace, env, environment, team, pg_cluster, target_site) (
+              postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+            )
           )
           unless on (namespace, env, environment, team, pg_cluster, target_site) (
             ALERTS{alertname="SiteLost",alertstate="firing"}
@@ -1587,11 +1565,13 @@ groups:
               )
           )
           unless postgres:sites_with_unknown_loss
-          unless on (namespace, env, environment, team, pg_cluster) postgres:leader_out_of_reach
           unless on (namespace, env, environment, team, pg_cluster) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
-            unless on (namespace, env, environment, team, pg_cluster)
-              ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            postgres:leader_out_of_reach
+            or (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand",alertstate="firing"}
+              unless on (namespace, env, environment, team, pg_cluster)
+                ALERTS{alertname="PostgresRpoAtRisk",alertstate="firing"}
+            )
           )
           unless on (namespace, env, environment, team, target_site) (
             ALERTS{alertname="SiteLinkDown",alertstate="firing"}
@@ -1869,17 +1849,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Only superusers can use the reserved connections.
-      - record: postgres:connections:ratio
-        expr: >-
-          sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
-          )
-          / (
-            max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
-            - max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_reserved_connections)
-          )
-
       - record: postgres:slow_archivers
         expr: >-
           group by (namespace, env, environment, team, pg_cluster, member) (
@@ -1977,20 +1946,20 @@ groups:
           unless max by (namespace, env, environment, team, service, scope) (
             ha_service_up{service=~"postgres.*",exported_service=""} and present_over_time(ha_service_up[89s])
           )
-          unless on (namespace, env, environment, team, service, scope) label_replace(
-            label_replace(
-              max by (namespace, env, environment, team, pg_cluster) (postgres_ha_leader_elsewhere) == 1
-              and on (namespace, env, environment, team, pg_cluster) (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-                ) == 1
-              ),
-              "scope", "$1", "pg_cluster", "(.+)"
-            ),
-            "service", "postgres", "", ""
-          )
           unless on (namespace, env, environment, team, service, scope) (
             label_replace(
+              label_replace(
+                max by (namespace, env, environment, team, pg_cluster) (postgres_ha_leader_elsewhere) == 1
+                and on (namespace, env, environment, team, pg_cluster) (
+                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                    postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+                  ) == 1
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+            or label_replace(
               ha_cause_info{cause="route_unverified",who=~"write.+",exported_service=""},
               "service", "postgres_rw", "", ""
             )
@@ -2016,20 +1985,20 @@ groups:
             postgres:without_verdict and present_over_time(postgres:without_verdict[89s])
           )
           unless on (namespace, env, environment, team, scope) (
-            group by (namespace, env, environment, team, scope, target_site) (
+            (
               label_join(
                 ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
                 and present_over_time(ha_cause_info[89s]),
                 "target_site", "", "who"
               )
+              and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
             )
-            and on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteLinkDown"}
-          )
-          unless on (namespace, env, environment, team, scope) (
-            ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
-            and present_over_time(ha_cause_level_info[89s])
-            unless on (namespace, env, environment, team, scope)
-              ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+            or (
+              ha_cause_level_info{cause_alert="PostgresDataLost",cause=~"role_gone|size_collapsed",exported_service=""}
+              and present_over_time(ha_cause_level_info[89s])
+              unless on (namespace, env, environment, team, scope)
+                ha_cause_level_info{cause_alert="PostgresNobodyLooking",exported_service=""}
+            )
           )
         for: 90s
         keep_firing_for: 1m
@@ -2136,10 +2105,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
       - record: postgres:exporters_out_of_reach
         expr: >-
-          count by (namespace, env, environment, team) (
+          count by (namespace, env, environment, team, job, instance) (
             label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
@@ -2150,7 +2119,6 @@ groups:
               )
             )
           )
-          == count by (namespace, env, environment, team) (up{job="postgres-ha"})
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
@@ -2194,7 +2162,10 @@ groups:
             )
             or (absent(up{job="postgres-ha"}) unless on () last_over_time(postgres_ha_replication_lag_objective_seconds[1d]))
           )
-          unless postgres:exporters_out_of_reach
+          unless (
+            sum by (namespace, env, environment, team) (postgres:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="postgres-ha"})
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -2333,6 +2304,38 @@ groups:
             )
           )
 
+      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
+      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
+      - record: postgres:crashes:increase1h
+        expr: >-
+          max by (namespace, env, environment, team, service, scope, kind) (
+            label_replace(
+              label_replace(
+                (
+                  postgres_ha_incidents_total{kind="in_place_recovery"}
+                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
+                )
+                and (
+                  (
+                    time()
+                    - (
+                      (
+                        postgres_ha_last_incident_timestamp_seconds
+                        - on (namespace, env, environment, team, job, instance) group_left ()
+                          max by (namespace, env, environment, team, job, instance) (
+                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                          )
+                      )
+                      or postgres_ha_last_incident_timestamp_seconds
+                    )
+                  ) < 3600
+                ),
+                "scope", "$1", "pg_cluster", "(.+)"
+              ),
+              "service", "postgres", "", ""
+            )
+          )
+
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. Thresholds:
       # postgres:event_window_seconds = 3600.
       - alert: PostgresFailover
@@ -2383,41 +2386,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-  - name: postgres-ha-normal-3
-    interval: 15s
-    rules:
-      # A crash drops every session, even if the recovery is too quick to count as an outage. The rule subtracts instead of
-      # using increase(), which extrapolates. Thresholds: postgres:event_window_seconds = 3600.
-      - record: postgres:crashes:increase1h
-        expr: >-
-          max by (namespace, env, environment, team, service, scope, kind) (
-            label_replace(
-              label_replace(
-                (
-                  postgres_ha_incidents_total{kind="in_place_recovery"}
-                  - min_over_time(postgres_ha_incidents_total{kind="in_place_recovery"}[1h])
-                )
-                and (
-                  (
-                    time()
-                    - (
-                      (
-                        postgres_ha_last_incident_timestamp_seconds
-                        - on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (
-                            sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                          )
-                      )
-                      or postgres_ha_last_incident_timestamp_seconds
-                    )
-                  ) < 3600
-                ),
-                "scope", "$1", "pg_cluster", "(.+)"
-              ),
-              "service", "postgres", "", ""
-            )
-          )
-
       # Thresholds: postgres:repeated_crashes = 3.
       - alert: PostgresLeaderCrashing
         expr: "(postgres:crashes:increase1h and present_over_time(postgres:crashes:increase1h[89s])) >= 3"
@@ -2439,6 +2407,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-normal-3
+    interval: 15s
+    rules:
       # The lowest lower bound of all exporters. An exporter that reports no outage counts as 0 if it started before the
       # outage. Thresholds: postgres:same_failure_seconds = 15, postgres:event_window_seconds = 3600,
       # postgres:freshness_seconds = 90.
@@ -2488,30 +2459,21 @@ groups:
               )
             )
             or (
-              0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
+              0
+              * (
                 (
-                  0 * ha_look_interval_seconds{exported_service=""}
+                  0 * ha_look_interval_seconds{service=~"postgres.*",exported_service=""}
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        sentinel_exporter_start_time_seconds
+                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="postgres-ha"})
                         - on (namespace, env, environment, team, job, instance) group_left ()
                           max by (namespace, env, environment, team, job, instance) (
                             sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                           )
                       )
                       or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="postgres-ha"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="postgres-ha"}
-                      )
+                      or process_start_time_seconds{job="postgres-ha"}
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
@@ -2567,22 +2529,26 @@ groups:
             )
           )
 
+      - record: postgres:outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
+          )
+
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped. Only
       # writes have an objective. The read port is down after every failover in a cluster of two, which PostgresReadRouteDown
       # reports.
       - record: postgres:acceptable_outage_end_timestamp_seconds
         expr: >-
           (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-            )
+            (postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s]))
             < time() - 90
           )
           and (
@@ -2598,16 +2564,7 @@ groups:
         expr: >-
           postgres:last_outage_low_seconds and present_over_time(postgres:last_outage_low_seconds[89s])
           unless (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service=~"postgres.*",exported_service=""}
-            )
+            (postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s]))
             < max_over_time(postgres:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -2616,16 +2573,7 @@ groups:
       # which PostgresReadRouteDown reports.
       - record: postgres:missed_outage_end_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
+          postgres:outage_end_timestamp_seconds and present_over_time(postgres:outage_end_timestamp_seconds[89s])
           and (
             (postgres:reportable_outage_seconds and present_over_time(postgres:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -2986,7 +2934,7 @@ groups:
           min by (namespace, env, environment, team, service, scope) (
             (
               ha_open_outage_seconds{service="postgres_ro",exported_service=""}
-              and present_over_time(ha_open_outage_seconds{service="postgres_ro",exported_service=""}[89s])
+              and present_over_time(ha_open_outage_seconds[89s])
             )
             or (
               postgres:outage_seconds:old_exporters{service="postgres_ro"}
@@ -2995,8 +2943,7 @@ groups:
           )
           and (
             max by (namespace, env, environment, team, service, scope) (
-              ha_service_up{service="postgres_ro",exported_service=""}
-              and present_over_time(ha_service_up{service="postgres_ro",exported_service=""}[89s])
+              ha_service_up{service="postgres_ro",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
           and (postgres:routes_at_fault{service="postgres_ro"} and present_over_time(postgres:routes_at_fault[89s]))
@@ -3066,10 +3013,7 @@ groups:
               and on (namespace, env, environment, team, pg_cluster) (
                 max by (namespace, env, environment, team, pg_cluster) (
                   label_replace(
-                    max by (namespace, env, environment, team, service, scope) (
-                      ha_service_up{service="postgres",exported_service=""}
-                      and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                    ),
+                    ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
                     "pg_cluster", "$1", "scope", "(.+)"
                   )
                 ) == 1
@@ -3091,11 +3035,9 @@ groups:
                     or (
                       max by (namespace, env, environment, team, pg_cluster, target_site) (postgres_ha_expected_members)
                       and on (namespace, env, environment, team, pg_cluster) (
-                        max by (namespace, env, environment, team, pg_cluster) (
-                          postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
-                          unless on (namespace, env, environment, team, pg_cluster, target_site) (
-                            postgres_ha_patroni_role{role="standby_leader"} == 1
-                          )
+                        postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
+                        unless on (namespace, env, environment, team, pg_cluster, target_site) (
+                          postgres_ha_patroni_role{role="standby_leader"} == 1
                         )
                         unless on (namespace, env, environment, team, pg_cluster) (
                           postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
@@ -3291,9 +3233,6 @@ groups:
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (postgres:survivable_timestamp_seconds and present_over_time(postgres:survivable_timestamp_seconds[89s]))
               < time() - 90
-            )
-            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (postgres:survivable_timestamp_seconds and present_over_time(postgres:survivable_timestamp_seconds[89s]))
               > time() - 86400
             )
           )
@@ -3379,35 +3318,26 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+      # Only superusers can use the reserved connections.
+      - record: postgres:connections:ratio
+        expr: >-
+          sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
+          )
+          / (
+            max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
+            - max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_reserved_connections)
+          )
+
       - alert: PostgresConnectionsNearLimit
         expr: >-
           (
-            (
-              sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
-              )
-              / (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
-                - max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_reserved_connections
-                )
-              )
-            )
+            postgres:connections:ratio
             > on (namespace, env, environment, team, pg_cluster) group_left ()
               max by (namespace, env, environment, team, pg_cluster) (postgres_ha_connections_objective_ratio)
           )
           or (
-            (
-              sum by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member, state) (postgres_ha_connections)
-              )
-              / (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (postgres_ha_max_connections)
-                - max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_reserved_connections
-                )
-              )
-            )
+            postgres:connections:ratio
             and on (namespace, env, environment, team, pg_cluster, target_site, member) postgres_ha_member_writable == 1
             and on (namespace, env, environment, team, pg_cluster) label_replace(
               ha_cause_info{service="postgres",cause="logins_refused",exported_service=""}
@@ -3712,17 +3642,7 @@ groups:
               and on (namespace, env, environment, team) postgres_ha_replication_lag_objective_seconds
             )
           )
-          unless on (namespace, env, environment, team, job, instance) (
-            label_replace(up{job="postgres-ha"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site)
-                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
-              unless on (namespace, env, environment, team, target_site) (
-                site_observer_info and present_over_time(site_observer_info[89s])
-              )
-            )
-          )
+          unless postgres:exporters_out_of_reach
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -3772,31 +3692,33 @@ groups:
                   )
                 )
               )
-              unless on (namespace, env, environment, team, collector, target) label_replace(
-                label_join(
-                  max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                    postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
-                  ) == 0,
-                  "target", "/", "pg_cluster", "member"
-                ),
-                "collector", "patroni", "", ""
-              )
-              unless on (namespace, env, environment, team, collector, target) label_replace(
-                label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
-                "collector", "etcd_watch", "", ""
-              )
               unless on (namespace, env, environment, team, collector, target) (
-                label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
-                and on (namespace, env, environment, team, pg_cluster) (
-                  postgres_ha_expected_members > 0
-                  unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                label_replace(
+                  label_join(
+                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
+                      postgres_ha_member_up and present_over_time(postgres_ha_member_up[89s])
+                    ) == 0,
+                    "target", "/", "pg_cluster", "member"
+                  ),
+                  "collector", "patroni", "", ""
                 )
-                unless on (namespace, env, environment, team, pg_cluster, collector) (
-                  (
-                    label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
-                    or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
+                or label_replace(
+                  label_join(postgres:etcd_healthy:count == 0, "target", "/", "pg_cluster", "target_site"),
+                  "collector", "etcd_watch", "", ""
+                )
+                or (
+                  label_replace(sentinel_exporter_collector_doubted, "pg_cluster", "$1", "target", "([^/]+)/.*")
+                  and on (namespace, env, environment, team, pg_cluster) (
+                    postgres_ha_expected_members > 0
+                    unless on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
                   )
-                  and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                  unless on (namespace, env, environment, team, pg_cluster, collector) (
+                    (
+                      label_replace(postgres_ha_haproxy_up == 0, "collector", "haproxy", "", "")
+                      or label_replace(postgres_ha_patroni_up == 0, "collector", "patroni", "", "")
+                    )
+                    and on (namespace, env, environment, team, pg_cluster, target_site) postgres_ha_member_up == 1
+                  )
                 )
               )
             )
@@ -3875,7 +3797,7 @@ groups:
                   group by (namespace, env, environment, team, scope) (
                     last_over_time(ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}[8m])
                     unless on (namespace, env, environment, team, scope, cause_alert) (
-                      group by (namespace, env, environment, team, scope, cause_alert) (
+                      (
                         ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
                         and present_over_time(ha_cause_level_info[89s])
                       )
@@ -3889,10 +3811,8 @@ groups:
                     )
                   )
                   and on (namespace, env, environment, team, scope) (
-                    group by (namespace, env, environment, team, scope, cause_alert) (
-                      ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
-                      and present_over_time(ha_cause_level_info[89s])
-                    )
+                    ha_cause_level_info{service=~"postgres.*",cause_level!="note",exported_service=""}
+                    and present_over_time(ha_cause_level_info[89s])
                     unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
                         ALERTS{component="postgres",alertstate="firing",alertname!="PostgresNeedsAttention"},
@@ -3912,36 +3832,41 @@ groups:
                   ALERTS{component="postgres",alertstate="firing",alertname=~"PostgresWeakened|PostgresStandbyMissing|PostgresSiteWithoutStandby"},
                   "scope", "$1", "pg_cluster", "(.+)"
                 )
-                unless on (namespace, env, environment, team, scope)
+                unless on (namespace, env, environment, team, scope) (
                   ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"}
-                unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified|acceptance_ahead",exported_service=""}
+                  or
+                    ha_cause_level_info{cause_alert="PostgresNeedsAttention",cause=~"logins_refused|slot_lost|archiving_slow|replay_paused|checksum_failures|size_collapsed|.+_unverified|acceptance_ahead",exported_service=""}
+                )
               )
             )
             or (
               group by (namespace, env, environment, team, scope) (
                 ha_cause_level_info{service=~"postgres.*",cause_level!="note",cause_alert!~"PostgresNeedsAttention",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
-                unless on (namespace, env, environment, team, scope, cause_alert) postgres:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) postgres:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                  and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"postgres.*",exported_service=""}
-                    unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  postgres:active_alerts
+                  or (
+                    ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    and on (namespace, env, environment, team, scope) (
+                      ha_service_up{service=~"postgres.*",exported_service=""}
+                      unless on (namespace, env, environment, team, job, instance, scope)
+                        ha_cause_level_info{service=~"postgres.*",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    )
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
-                ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
-                < ha_rto_objective_seconds{exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                postgres:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                unless on (namespace, env, environment, team, scope) label_replace(
-                  ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"},
-                  "scope", "$1", "pg_cluster", "(.+)"
+                (
+                  ha_open_outage_seconds{service=~"postgres.*",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""}
+                )
+                or (
+                  postgres:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{alertname="PostgresNeedsAttention",alertstate="firing"},
+                    "scope", "$1", "pg_cluster", "(.+)"
+                  )
                 )
               )
               unless on (namespace, env, environment, team) (
@@ -4045,6 +3970,9 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
+  - name: postgres-ha-slow-2
+    interval: 1m
+    rules:
       # An exporter that monitors only standbys is not meant to know their lag.
       - alert: PostgresLagUnknown
         expr: >-
@@ -4061,10 +3989,7 @@ groups:
           and on (namespace, env, environment, team, pg_cluster) (
             max by (namespace, env, environment, team, pg_cluster) (
               label_replace(
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_service_up{service="postgres",exported_service=""}
-                  and present_over_time(ha_service_up{service="postgres",exported_service=""}[89s])
-                ),
+                ha_service_up{service="postgres",exported_service=""} and present_over_time(ha_service_up[89s]),
                 "pg_cluster", "$1", "scope", "(.+)"
               )
             ) == 1
@@ -4111,8 +4036,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_info{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_cause_info{exported_service!=""}[89s]),
+              ha_cause_info{exported_service=~"postgres.*"} and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -4121,7 +4045,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_level_info{exported_service!="",exported_service=~"postgres.*"}
+              ha_cause_level_info{exported_service=~"postgres.*"}
               and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4131,7 +4055,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_downtime_ratio{exported_service!="",exported_service=~"postgres.*"}
+              ha_downtime_ratio{exported_service=~"postgres.*"}
               and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4141,7 +4065,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4151,7 +4075,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_open_outage_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4161,7 +4085,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_open_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4171,7 +4095,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_outages_total{exported_service!="",exported_service=~"postgres.*"}
+              ha_outages_total{exported_service=~"postgres.*"}
               and present_over_time(ha_outages_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4181,7 +4105,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_rto_objective_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4191,8 +4115,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_service_up{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_service_up{exported_service!=""}[89s]),
+              ha_service_up{exported_service=~"postgres.*"} and present_over_time(ha_service_up{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -4201,7 +4124,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_since_last_failure_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_since_last_failure_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4211,8 +4134,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_split_brain{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_split_brain{exported_service!=""}[89s]),
+              ha_split_brain{exported_service=~"postgres.*"} and present_over_time(ha_split_brain{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -4221,7 +4143,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_split_brain_seconds_total{exported_service!="",exported_service=~"postgres.*"}
+              ha_split_brain_seconds_total{exported_service=~"postgres.*"}
               and present_over_time(ha_split_brain_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4231,7 +4153,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_unavailable_seconds_total{exported_service!="",exported_service=~"postgres.*"}
+              ha_unavailable_seconds_total{exported_service=~"postgres.*"}
               and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4246,8 +4168,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_active{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_active{exported_service!=""}[89s]),
+              ha_active{exported_service=~"postgres.*"} and present_over_time(ha_active{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -4256,7 +4177,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_change_lost_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_change_lost_low_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_change_lost_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4266,7 +4187,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_change_lost_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_change_lost_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_change_lost_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4276,7 +4197,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_change_outage_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_change_outage_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_change_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4286,7 +4207,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_change_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_change_timestamp_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_change_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4296,7 +4217,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_difference_info{exported_service!="",exported_service=~"postgres.*"}
+              ha_difference_info{exported_service=~"postgres.*"}
               and present_over_time(ha_difference_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4306,7 +4227,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failed_machine_info{exported_service!="",exported_service=~"postgres.*"}
+              ha_failed_machine_info{exported_service=~"postgres.*"}
               and present_over_time(ha_failed_machine_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4316,7 +4237,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failovers_total{exported_service!="",exported_service=~"postgres.*"}
+              ha_failovers_total{exported_service=~"postgres.*"}
               and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4326,7 +4247,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_info{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_failover_info{exported_service=~"postgres.*"}
               and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4336,7 +4257,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_low_bytes{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_failover_lost_low_bytes{exported_service=~"postgres.*"}
               and present_over_time(ha_last_failover_lost_low_bytes{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4346,7 +4267,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_failover_lost_low_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4356,7 +4277,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_failover_timestamp_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4366,7 +4287,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_outage_low_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4376,7 +4297,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_last_outage_start_timestamp_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4386,7 +4307,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_look_interval_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4396,7 +4317,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rpo_objective_seconds{exported_service!="",exported_service=~"postgres.*"}
+              ha_rpo_objective_seconds{exported_service=~"postgres.*"}
               and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4406,8 +4327,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_without{exported_service!="",exported_service=~"postgres.*"}
-              and present_over_time(ha_without{exported_service!=""}[89s]),
+              ha_without{exported_service=~"postgres.*"} and present_over_time(ha_without{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

@@ -96,31 +96,26 @@ groups:
               group by (namespace, env, environment, team, target_site) (
                 postgres_ha_member_state{state=~"timeout|unreachable"} == 1
               )
-              and on (namespace, env, environment, team, target_site)
-                group by (namespace, env, environment, team, scope, target_site) (
-                  label_join(
-                    ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                    and present_over_time(ha_cause_info[89s]),
-                    "target_site", "", "who"
-                  )
-                )
+              and on (namespace, env, environment, team, target_site) label_join(
+                ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                and present_over_time(ha_cause_info[89s]),
+                "target_site", "", "who"
+              )
               unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
             )
           )
           unless on (namespace, env, environment, team, target_site) (
-            group by (namespace, env, environment, team, target_site) (
+            (
               (
-                (
-                  postgres_ha_member_state{state=~"primary|read_only|standby"}
-                  and present_over_time(postgres_ha_member_state[89s])
-                ) == 1
-              )
-              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-              or (
-                redis_sentinel_node_site_info
-                and on (namespace, env, environment, team, master_name, node) (
-                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                )
+                postgres_ha_member_state{state=~"primary|read_only|standby"}
+                and present_over_time(postgres_ha_member_state[89s])
+              ) == 1
+            )
+            or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+            or (
+              redis_sentinel_node_site_info
+              and on (namespace, env, environment, team, master_name, node) (
+                (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
               )
             )
             or (site_observer_info and present_over_time(site_observer_info[89s]))
@@ -181,19 +176,17 @@ groups:
                           or (
                             last_over_time(redis:unreached_sites[1m])
                             and on (namespace, env, environment, team, target_site) (
-                              group by (namespace, env, environment, team, target_site) (
+                              (
                                 (
-                                  (
-                                    postgres_ha_member_state{state=~"primary|read_only|standby"}
-                                    and present_over_time(postgres_ha_member_state[89s])
-                                  ) == 1
-                                )
-                                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                                or (
-                                  redis_sentinel_node_site_info
-                                  and on (namespace, env, environment, team, master_name, node) (
-                                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                                  )
+                                  postgres_ha_member_state{state=~"primary|read_only|standby"}
+                                  and present_over_time(postgres_ha_member_state[89s])
+                                ) == 1
+                              )
+                              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+                              or (
+                                redis_sentinel_node_site_info
+                                and on (namespace, env, environment, team, master_name, node) (
+                                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                                 )
                               )
                               or (site_observer_info and present_over_time(site_observer_info[89s]))
@@ -222,17 +215,12 @@ groups:
                     )
                     and on (namespace, env, environment, team, target_site) (
                       (
-                        group by (namespace, env, environment, team, target_site) (
-                          postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                        and on (namespace, env, environment, team, target_site) label_join(
+                          ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                          and present_over_time(ha_cause_info[89s]),
+                          "target_site", "", "who"
                         )
-                        and on (namespace, env, environment, team, target_site)
-                          group by (namespace, env, environment, team, scope, target_site) (
-                            label_join(
-                              ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                              and present_over_time(ha_cause_info[89s]),
-                              "target_site", "", "who"
-                            )
-                          )
                         unless on (namespace, env, environment, team, target_site)
                           site_check_up{check!="public",check!="provider"}
                       )
@@ -332,24 +320,20 @@ groups:
               ha_holder_info{service="redis",exported_service=""}
             )
             and on (namespace, env, environment, team, target_site) (
-              group by (namespace, env, environment, team, target_site) (
+              (
                 (
-                  (
-                    postgres_ha_member_state{state=~"primary|read_only|standby"}
-                    and present_over_time(postgres_ha_member_state[89s])
-                  ) == 1
-                )
-                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                or (
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, master_name, node) (
-                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                  )
+                  postgres_ha_member_state{state=~"primary|read_only|standby"}
+                  and present_over_time(postgres_ha_member_state[89s])
+                ) == 1
+              )
+              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+              or (
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, master_name, node) (
+                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                 )
               )
-              or group by (namespace, env, environment, team, target_site) (
-                (site_check_up{check!="public",check!="provider"} and present_over_time(site_check_up[89s])) == 1
-              )
+              or (site_check_up{check!="public",check!="provider"} and present_over_time(site_check_up[89s])) == 1
             )
             and on (namespace, env, environment, team, scope) (
               ha_open_outage_seconds{service="redis",exported_service=""} > 45
@@ -470,11 +454,11 @@ groups:
             unless on (namespace, env, environment, team, scope) (
               (redis:behind_link and present_over_time(redis:behind_link[89s]))
               or (redis:lost_with_its_site and present_over_time(redis:lost_with_its_site[89s]))
-            )
-            unless on (namespace, env, environment, team, scope) (
-              last_over_time(redis:lost_with_its_site[90s])
-              and on (namespace, env, environment, team, target_site) (
-                (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
+              or (
+                last_over_time(redis:lost_with_its_site[90s])
+                and on (namespace, env, environment, team, target_site) (
+                  (redis:site_up:fresh and present_over_time(redis:site_up:fresh[89s])) == 1
+                )
               )
             )
           )
@@ -843,6 +827,15 @@ groups:
             ha_rto_objective_seconds{service="redis",exported_service=""}
           )
 
+      # Two sites may each have a Sentinel at one address. Their masters and deployments tell them apart.
+      - record: redis:sets_of_sentinel
+        expr: >-
+          group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
+            last_over_time(redis_sentinel_view_quorum[10m])
+          )
+          * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
+            topk by (namespace, env, environment, team, job, instance, master_name) (1, redis_sentinel_deployment_info)
+
       # One exporter that sees a contradiction proves it.
       - alert: RedisSentinelsDisagree
         expr: >-
@@ -895,10 +888,12 @@ groups:
       - record: redis:alone
         expr: >-
           max by (namespace, env, environment, team, master_name) (max_over_time(redis_sentinel_known_replicas[1d])) == 0
-          unless on (namespace, env, environment, team, master_name) redis_sentinel_expected_replicas
           unless on (namespace, env, environment, team, master_name) (
-            redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}
-            and present_over_time(redis:failover_blocked:fresh[89s])
+            redis_sentinel_expected_replicas
+            or (
+              redis:failover_blocked:fresh{reason=~"sentinels_rejected|sentinels_cut_off"}
+              and present_over_time(redis:failover_blocked:fresh[89s])
+            )
           )
 
       - record: redis:failed_machine:redis_failover_not_possible
@@ -1020,30 +1015,20 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well. Two sites may each have a
-      # Sentinel at one address. Their masters and deployments tell them apart.
+      # TILT lasts 30 s, which one scrape a minute may miss, so the event counter is read as well.
       - alert: RedisSentinelTilt
         expr: >-
           max by (namespace, env, environment, team, deployment, sentinel) (
-            max by (namespace, env, environment, team, deployment, master_name, sentinel) (
-              (
-                max by (namespace, env, environment, team, job, instance, sentinel) (
-                  redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
-                )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                    last_over_time(redis_sentinel_view_quorum[10m])
-                  )
-                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                    topk by (namespace, env, environment, team, job, instance, master_name) (
-                      1,
-                      redis_sentinel_deployment_info
-                    )
-                )
-              )
-              or on (namespace, env, environment, team, job, instance, sentinel) (
+            (
+              max by (namespace, env, environment, team, job, instance, sentinel) (
                 redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
               )
+              * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
+                redis:sets_of_sentinel and present_over_time(redis:sets_of_sentinel[89s])
+              )
+            )
+            or on (namespace, env, environment, team, job, instance, sentinel) (
+              redis_sentinel_tilt_active or increase(redis_sentinel_events_total{event="+tilt"}[3m])
             )
           ) > 0
         keep_firing_for: 2m
@@ -1072,20 +1057,14 @@ groups:
             max by (namespace, env, environment, team, master_name, node) (
               (redis_sentinel_persistence_aof_write_ok and present_over_time(redis_sentinel_persistence_aof_write_ok[89s]))
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) == 0
           )
           unless (
             max by (namespace, env, environment, team, master_name, node) (
               redis_sentinel_persistence_aof_enabled
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) == 0
           )
           unless on (namespace, env, environment, team, master_name) (
@@ -1129,10 +1108,7 @@ groups:
               unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
             )
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           ) > 0
 
       # The exporter compares rejections with the accepted work. Older exporters do not, so all of theirs count.
@@ -1245,10 +1221,7 @@ groups:
                 unless redis_sentinel_node_errors_total == redis_sentinel_node_errors_total offset 90s
               )
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) > 0
           )
           and on (namespace, env, environment, team, master_name, node) label_replace(
@@ -1262,10 +1235,7 @@ groups:
             max by (namespace, env, environment, team, master_name, node, error) (
               redis_sentinel_node_errors_total{error="NOAUTH"}
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             )
             unless on (namespace, env, environment, team, master_name, node) (
               redis:harmful_rejections and present_over_time(redis:harmful_rejections[89s])
@@ -1470,10 +1440,7 @@ groups:
           max by (namespace, env, environment, team, master_name, node) (
             redis_sentinel_persistence_aof_enabled
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           ) == 0
 
       # A node's own series do not name its master, so the rules add that label. Two sites may use one address. Thresholds:
@@ -1484,10 +1451,7 @@ groups:
             max by (namespace, env, environment, team, master_name, node) (
               redis_sentinel_persistence_unsaved_changes
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) > 0
           )
           and (
@@ -1496,10 +1460,7 @@ groups:
               - max by (namespace, env, environment, team, master_name, node) (
                 redis_sentinel_persistence_rdb_last_save_timestamp_seconds
                 * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
+                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
               )
             ) > 7200
           )
@@ -1520,10 +1481,7 @@ groups:
             max by (namespace, env, environment, team, master_name, node) (
               redis_sentinel_node_replica_priority
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) == 0
           )
         for: 5m
@@ -1703,10 +1661,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
       - record: redis:exporters_out_of_reach
         expr: >-
-          count by (namespace, env, environment, team) (
+          count by (namespace, env, environment, team, job, instance) (
             label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
@@ -1717,7 +1675,6 @@ groups:
               )
             )
           )
-          == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
@@ -1773,7 +1730,10 @@ groups:
               )
             )
           )
-          unless redis:exporters_out_of_reach
+          unless (
+            sum by (namespace, env, environment, team) (redis:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="redis-sentinel"})
+          )
         for: 90s
         keep_firing_for: 2m
         labels:
@@ -2209,13 +2169,10 @@ groups:
           max by (namespace, env, environment, team, master_name, node) (
             (last_over_time(redis_sentinel_node_restarts_total[5m]) - min_over_time(redis_sentinel_node_restarts_total[1h]))
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           )
 
-      - record: redis:failed_machine:redis_node_restarting
+      - record: redis:failed_machine:redis_failover
         expr: >-
           label_replace(
             group by (namespace, env, environment, team, scope, failed_machine) (
@@ -2245,10 +2202,7 @@ groups:
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
               1,
-              (
-                redis:failed_machine:redis_node_restarting
-                and present_over_time(redis:failed_machine:redis_node_restarting[89s])
-              )
+              (redis:failed_machine:redis_failover and present_over_time(redis:failed_machine:redis_failover[89s]))
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
                   redis:restarts:increase1h and present_over_time(redis:restarts:increase1h[89s])
@@ -2274,26 +2228,6 @@ groups:
             {{ with query "sentinel:links{dashboards!=''}" }}{{ first . | label "dashboards" }}/d/sentinel-component-health?var-scope={{ $labels.master_name }}{{ end }}
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
-
-      - record: redis:failed_machine:redis_failover
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
-          )
 
       # A switchover is intended. It raises no alert, and does not end the alert of an earlier failover. RedisWritesLost
       # reports its loss. Thresholds: redis:event_window_seconds = 3600.
@@ -2406,30 +2340,21 @@ groups:
               )
             )
             or (
-              0 * ha_look_interval_seconds{service="redis",exported_service=""}
-              and on (namespace, env, environment, team, job, instance, service, scope) (
+              0
+              * (
                 (
-                  0 * ha_look_interval_seconds{exported_service=""}
+                  0 * ha_look_interval_seconds{service="redis",exported_service=""}
                   + on (namespace, env, environment, team, job, instance) group_left ()
                     max by (namespace, env, environment, team, job, instance) (
                       (
-                        sentinel_exporter_start_time_seconds
+                        (sentinel_exporter_start_time_seconds or process_start_time_seconds{job="redis-sentinel"})
                         - on (namespace, env, environment, team, job, instance) group_left ()
                           max by (namespace, env, environment, team, job, instance) (
                             sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
                           )
                       )
                       or sentinel_exporter_start_time_seconds
-                      or (
-                        (
-                          process_start_time_seconds{job="redis-sentinel"}
-                          - on (namespace, env, environment, team, job, instance) group_left ()
-                            max by (namespace, env, environment, team, job, instance) (
-                              sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                            )
-                        )
-                        or process_start_time_seconds{job="redis-sentinel"}
-                      )
+                      or process_start_time_seconds{job="redis-sentinel"}
                     )
                 )
                 < on (namespace, env, environment, team, service, scope) group_left ()
@@ -2484,22 +2409,23 @@ groups:
             )
           )
 
+      - record: redis:outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
+          )
+
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: redis:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-            )
-            < time() - 90
-          )
+          (redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s])) < time() - 90
           and (
             (redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s]))
             <= max by (namespace, env, environment, team, service, scope) (
@@ -2513,16 +2439,7 @@ groups:
         expr: >-
           redis:last_outage_low_seconds and present_over_time(redis:last_outage_low_seconds[89s])
           unless (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="redis",exported_service=""}
-            )
+            (redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s]))
             < max_over_time(redis:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -2530,16 +2447,7 @@ groups:
       # exporters' series.
       - record: redis:missed_outage_end_timestamp_seconds
         expr: >-
-          max by (namespace, env, environment, team, service, scope) (
-            (
-              ha_last_outage_end_timestamp_seconds{exported_service=""}
-              - on (namespace, env, environment, team, job, instance) group_left ()
-                max by (namespace, env, environment, team, job, instance) (
-                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                )
-            )
-            or ha_last_outage_end_timestamp_seconds{exported_service=""}
-          )
+          redis:outage_end_timestamp_seconds and present_over_time(redis:outage_end_timestamp_seconds[89s])
           and (
             (redis:reportable_outage_seconds and present_over_time(redis:reportable_outage_seconds[89s]))
             > max by (namespace, env, environment, team, service, scope) (
@@ -2551,26 +2459,6 @@ groups:
             > max by (namespace, env, environment, team, service, scope) (
               ha_rto_objective_seconds{service="redis",exported_service=""}
             )
-          )
-
-      - record: redis:failed_machine:redis_rto_missed
-        expr: >-
-          group by (namespace, env, environment, team, scope, failed_machine) (
-            last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-          )
-          and on (namespace, env, environment, team, failed_machine) (
-            count by (namespace, env, environment, team, failed_machine) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) > 1
-          )
-          and on (namespace, env, environment, team, scope) (
-            count by (namespace, env, environment, team, scope) (
-              group by (namespace, env, environment, team, scope, failed_machine) (
-                last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[65m])
-              )
-            ) == 1
           )
 
       # Thresholds: redis:event_window_seconds = 3600.
@@ -2596,11 +2484,9 @@ groups:
           * on (namespace, env, environment, team, scope) group_left (failed_machine)
             topk by (namespace, env, environment, team, scope) (
               1,
-              (redis:failed_machine:redis_rto_missed and present_over_time(redis:failed_machine:redis_rto_missed[89s]))
+              (redis:failed_machine:redis_failover and present_over_time(redis:failed_machine:redis_failover[89s]))
               or on (namespace, env, environment, team, scope) group by (namespace, env, environment, team, scope) (
-                max by (namespace, env, environment, team, service, scope) (
-                  ha_rto_objective_seconds{service="redis",exported_service=""}
-                )
+                ha_rto_objective_seconds{service="redis",exported_service=""}
                 or max_over_time(redis:last_outage_low_seconds[1h])
               )
             )
@@ -2782,29 +2668,6 @@ groups:
             )
           )
 
-      - record: redis:failed_machine:redis_replica_missing
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
       # A replica that responds but does not follow counts even if enough others do. The exporter that reaches more Sentinels
       # takes precedence.
       - alert: RedisReplicaMissing
@@ -2838,8 +2701,8 @@ groups:
             topk by (namespace, env, environment, team, master_name) (
               1,
               (
-                redis:failed_machine:redis_replica_missing
-                and present_over_time(redis:failed_machine:redis_replica_missing[89s])
+                redis:failed_machine:redis_sentinel_missing
+                and present_over_time(redis:failed_machine:redis_sentinel_missing[89s])
               )
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
@@ -3026,9 +2889,6 @@ groups:
             and on (namespace, env, environment, team, service, scope, by, gone, holder) (
               (redis:survivable_timestamp_seconds and present_over_time(redis:survivable_timestamp_seconds[89s]))
               < time() - 90
-            )
-            and on (namespace, env, environment, team, service, scope, by, gone, holder) (
-              (redis:survivable_timestamp_seconds and present_over_time(redis:survivable_timestamp_seconds[89s]))
               > time() - 86400
             )
           )
@@ -3183,29 +3043,6 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      - record: redis:failed_machine:redis_replica_list_wrong
-        expr: >-
-          label_replace(
-            group by (namespace, env, environment, team, scope, failed_machine) (
-              last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-            )
-            and on (namespace, env, environment, team, failed_machine) (
-              count by (namespace, env, environment, team, failed_machine) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) > 1
-            )
-            and on (namespace, env, environment, team, scope) (
-              count by (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, failed_machine) (
-                  last_over_time(ha_failed_machine_info{service="redis",exported_service=""}[5m])
-                )
-              ) == 1
-            ),
-            "master_name", "$1", "scope", "(.+)"
-          )
-
       - alert: RedisReplicaListWrong
         expr: >-
           (
@@ -3224,7 +3061,7 @@ groups:
           * on (namespace, env, environment, team, master_name) group_left (failed_machine)
             topk by (namespace, env, environment, team, master_name) (
               1,
-              redis:failed_machine:redis_replica_list_wrong
+              redis:failed_machine:redis_ghost_sentinel
               or on (namespace, env, environment, team, master_name)
                 group by (namespace, env, environment, team, master_name) (
                   redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas
@@ -3366,20 +3203,14 @@ groups:
               max by (namespace, env, environment, team, master_name, node) (
                 redis_sentinel_persistence_rdb_ok
                 * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
+                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
               ) == 0
             )
             or (
               max by (namespace, env, environment, team, master_name, node) (
                 (redis_sentinel_persistence_aof_rewrite_ok and redis_sentinel_persistence_aof_enabled == 1)
                 * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                  topk by (namespace, env, environment, team, job, instance, node) (
-                    1,
-                    group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                  )
+                  topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
               ) == 0
             )
           )
@@ -3424,19 +3255,13 @@ groups:
           max by (namespace, env, environment, team, master_name, node) (
             redis_sentinel_node_memory_used_bytes
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           )
           / (
             max by (namespace, env, environment, team, master_name, node) (
               redis_sentinel_node_memory_max_bytes
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) > 0
           )
 
@@ -3456,12 +3281,7 @@ groups:
                   max by (namespace, env, environment, team, master_name, node) (
                     redis_sentinel_node_memory_evicts
                     * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                      topk by (namespace, env, environment, team, job, instance, node) (
-                        1,
-                        group by (namespace, env, environment, team, job, instance, node, master_name) (
-                          redis_sentinel_node_up
-                        )
-                      )
+                      topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
                   ) == 1
                 )
                 unless on (namespace, env, environment, team, master_name) (
@@ -3522,25 +3342,30 @@ groups:
           max by (namespace, env, environment, team, master_name, node) (
             redis_sentinel_node_connected_clients
             * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-              topk by (namespace, env, environment, team, job, instance, node) (
-                1,
-                group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-              )
+              topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
           )
           / (
             max by (namespace, env, environment, team, master_name, node) (
               redis_sentinel_node_max_clients
               * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                topk by (namespace, env, environment, team, job, instance, node) (
-                  1,
-                  group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                )
+                topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
             ) > 0
           )
 
+      - record: redis:crowded_sentinels
+        expr: >-
+          redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
+          and (
+            (
+              redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
+              > on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
+            )
+            or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
+          )
+
       # Short connections can fill the table between two scrapes, so lasting rejections count as well. A node's own series do
-      # not name its master, so the rules add that label. Two sites may use one address. Two sites may each have a Sentinel
-      # at one address. Their masters and deployments tell them apart.
+      # not name its master, so the rules add that label. Two sites may use one address.
       - alert: RedisClientsNearLimit
         expr: >-
           (
@@ -3555,50 +3380,16 @@ groups:
                 max by (namespace, env, environment, team, master_name, node) (
                   increase(redis_sentinel_node_rejected_connections_total[3m])
                   * on (namespace, env, environment, team, job, instance, node) group_left (master_name)
-                    topk by (namespace, env, environment, team, job, instance, node) (
-                      1,
-                      group by (namespace, env, environment, team, job, instance, node, master_name) (redis_sentinel_node_up)
-                    )
+                    topk by (namespace, env, environment, team, job, instance, node) (1, redis_sentinel_node_up >= bool 0)
                 ) > 0
               )
             )
             or max by (namespace, env, environment, team, deployment, sentinel) (
-              max by (namespace, env, environment, team, deployment, master_name, sentinel) (
-                (
-                  max by (namespace, env, environment, team, job, instance, sentinel) (
-                    redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                    and (
-                      (
-                        redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                        > on (namespace, env, environment, team, job, instance) group_left ()
-                          max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
-                      )
-                      or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
-                    )
-                  )
-                  * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                    group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                      last_over_time(redis_sentinel_view_quorum[10m])
-                    )
-                    * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                      topk by (namespace, env, environment, team, job, instance, master_name) (
-                        1,
-                        redis_sentinel_deployment_info
-                      )
-                  )
-                )
-                or on (namespace, env, environment, team, job, instance, sentinel) (
-                  redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                  and (
-                    (
-                      redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
-                      > on (namespace, env, environment, team, job, instance) group_left ()
-                        max by (namespace, env, environment, team, job, instance) (redis_sentinel_clients_objective_ratio)
-                    )
-                    or increase(redis_sentinel_sentinel_rejected_connections_total[3m]) > 0
-                  )
-                )
+              (
+                max by (namespace, env, environment, team, job, instance, sentinel) (redis:crowded_sentinels)
+                * on (namespace, env, environment, team, job, instance, sentinel) group_right () redis:sets_of_sentinel
               )
+              or on (namespace, env, environment, team, job, instance, sentinel) redis:crowded_sentinels
             )
           )
           unless on (namespace, env, environment, team, master_name) (
@@ -3661,17 +3452,7 @@ groups:
               )
             )
           )
-          unless on (namespace, env, environment, team, job, instance) (
-            label_replace(up{job="redis-sentinel"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site)
-                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
-              unless on (namespace, env, environment, team, target_site) (
-                site_observer_info and present_over_time(site_observer_info[89s])
-              )
-            )
-          )
+          unless redis:exporters_out_of_reach
         for: 5m
         keep_firing_for: 2m
         labels:
@@ -3691,8 +3472,7 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Nodes and Sentinels that do not respond have their own alerts. Two sites may each have a Sentinel at one address.
-      # Their masters and deployments tell them apart.
+      # Nodes and Sentinels that do not respond have their own alerts.
       - alert: RedisEventsUnheard
         expr: >-
           min by (namespace, env, environment, team, deployment, sentinel) (
@@ -3701,16 +3481,7 @@ groups:
                 max by (namespace, env, environment, team, job, instance, sentinel) (
                   redis_sentinel_subscribed unless redis_sentinel_sentinel_up == 0
                 )
-                * on (namespace, env, environment, team, job, instance, sentinel) group_right () (
-                  group by (namespace, env, environment, team, job, instance, sentinel, master_name) (
-                    last_over_time(redis_sentinel_view_quorum[10m])
-                  )
-                  * on (namespace, env, environment, team, job, instance, master_name) group_left (deployment)
-                    topk by (namespace, env, environment, team, job, instance, master_name) (
-                      1,
-                      redis_sentinel_deployment_info
-                    )
-                )
+                * on (namespace, env, environment, team, job, instance, sentinel) group_right () redis:sets_of_sentinel
               )
               or on (namespace, env, environment, team, job, instance, sentinel) (
                 redis_sentinel_subscribed unless redis_sentinel_sentinel_up == 0
@@ -3775,7 +3546,7 @@ groups:
                       ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}[8m]
                     )
                     unless on (namespace, env, environment, team, scope, cause_alert) (
-                      group by (namespace, env, environment, team, scope, cause_alert) (
+                      (
                         ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
                         and present_over_time(ha_cause_level_info[89s])
                       )
@@ -3789,10 +3560,8 @@ groups:
                     )
                   )
                   and on (namespace, env, environment, team, scope) (
-                    group by (namespace, env, environment, team, scope, cause_alert) (
-                      ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
-                      and present_over_time(ha_cause_level_info[89s])
-                    )
+                    ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",exported_service=""}
+                    and present_over_time(ha_cause_level_info[89s])
                     unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                       label_replace(
                         ALERTS{component="redis",alertstate="firing",alertname!="RedisNeedsAttention"},
@@ -3812,10 +3581,11 @@ groups:
                   ALERTS{component="redis",alertstate="firing",alertname=~"RedisWeakened|RedisReplicaMissing|RedisFailoverNotPossible"},
                   "scope", "$1", "master_name", "(.+)"
                 )
-                unless on (namespace, env, environment, team, scope)
+                unless on (namespace, env, environment, team, scope) (
                   ALERTS{alertname="RedisNeedsAttention",alertstate="firing"}
-                unless on (namespace, env, environment, team, scope)
-                  ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired|undeclared_loss|flushed|acceptance_ahead",exported_service=""}
+                  or
+                    ha_cause_level_info{cause_alert="RedisNeedsAttention",cause=~"some_.+|writable_replica|certificate_expired|undeclared_loss|flushed|acceptance_ahead",exported_service=""}
+                )
               )
             )
             or (
@@ -3823,26 +3593,30 @@ groups:
                 ha_cause_level_info{service=~"redis|redis_rw",cause_level!="note",cause_alert!~"RedisNeedsAttention",exported_service=""}
                 and present_over_time(ha_cause_level_info[89s])
                 unless ha_cause_level_info{cause_alert="RedisNoSentinelAnswers",exported_service=""}
-                unless on (namespace, env, environment, team, scope, cause_alert) redis:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) redis:active_alerts{scope=""}
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                  and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"redis|redis_rw",exported_service=""}
-                    unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  redis:active_alerts
+                  or (
+                    ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    and on (namespace, env, environment, team, scope) (
+                      ha_service_up{service=~"redis|redis_rw",exported_service=""}
+                      unless on (namespace, env, environment, team, job, instance, scope)
+                        ha_cause_level_info{service=~"redis|redis_rw",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    )
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
-                ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}
-                < ha_rto_objective_seconds{exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                redis:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                unless on (namespace, env, environment, team, scope) label_replace(
-                  ALERTS{alertname="RedisNeedsAttention",alertstate="firing"},
-                  "scope", "$1", "master_name", "(.+)"
+                (
+                  ha_open_outage_seconds{service=~"redis|redis_rw",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""}
+                )
+                or (
+                  redis:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{alertname="RedisNeedsAttention",alertstate="firing"},
+                    "scope", "$1", "master_name", "(.+)"
+                  )
                 )
               )
               unless on (namespace, env, environment, team) (
@@ -3923,8 +3697,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_active{exported_service!="",exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_active{exported_service!=""}[89s]),
+              ha_active{exported_service=~"redis|redis_rw"} and present_over_time(ha_active{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -3933,7 +3706,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_cause_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3943,7 +3716,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_level_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_cause_level_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3953,7 +3726,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_downtime_ratio{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_downtime_ratio{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3963,7 +3736,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failed_machine_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_failed_machine_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_failed_machine_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3973,7 +3746,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_holder_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_holder_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_holder_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3983,7 +3756,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -3993,7 +3766,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_look_interval_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4003,7 +3776,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_open_outage_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4013,7 +3786,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_open_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4023,7 +3796,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_rto_objective_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4033,7 +3806,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_service_up{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_service_up{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_service_up{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4043,7 +3816,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_since_last_failure_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_since_last_failure_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4053,7 +3826,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_split_brain{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_split_brain{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_split_brain{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4063,7 +3836,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_split_brain_seconds_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_split_brain_seconds_total{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_split_brain_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4078,7 +3851,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_difference_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_difference_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_difference_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4088,7 +3861,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failovers_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_failovers_total{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4098,7 +3871,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_info{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_failover_info{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4108,7 +3881,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_high_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_failover_lost_high_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_lost_high_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4118,7 +3891,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_lost_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_failover_lost_low_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_lost_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4128,7 +3901,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_outage_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_failover_outage_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4138,7 +3911,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_failover_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_failover_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_failover_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4148,7 +3921,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_outage_low_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4158,7 +3931,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_start_timestamp_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_last_outage_start_timestamp_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_last_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4168,7 +3941,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rpo_objective_seconds{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_rpo_objective_seconds{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_rpo_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4178,7 +3951,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_unavailable_seconds_total{exported_service!="",exported_service=~"redis|redis_rw"}
+              ha_unavailable_seconds_total{exported_service=~"redis|redis_rw"}
               and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -4188,8 +3961,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_without{exported_service!="",exported_service=~"redis|redis_rw"}
-              and present_over_time(ha_without{exported_service!=""}[89s]),
+              ha_without{exported_service=~"redis|redis_rw"} and present_over_time(ha_without{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )

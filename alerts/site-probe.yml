@@ -375,10 +375,13 @@ groups:
               and on (namespace, env, environment, team, target_site, check) site_check_pages
             )
           )
-          unless on (namespace, env, environment, team, target_site) site:not_serving
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site) ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+            site:not_serving
+            or (
+              ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site)
+                ALERTS{alertname="SiteCheckDown",alertstate="firing"}
+            )
           )
         for: 2m
         keep_firing_for: 1m
@@ -851,21 +854,19 @@ groups:
           )
           or on (namespace, env, environment, team) (
             min by (namespace, env, environment, team) (
-              min by (namespace, env, environment, team, target_site) (
-                label_replace(
-                  (
-                    ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
-                    and present_over_time(ha_open_outage_seconds[89s])
-                  )
-                  or (
-                    timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
-                    - (
-                      ha_open_outage_start_timestamp_seconds{exported_service=""}
-                      and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
-                    )
-                  ),
-                  "target_site", "$1", "scope", "(.+)"
+              label_replace(
+                (
+                  ha_open_outage_seconds{service="site",scope!="all",exported_service=""}
+                  and present_over_time(ha_open_outage_seconds[89s])
                 )
+                or (
+                  timestamp(ha_open_outage_start_timestamp_seconds{service="site",scope!="all",exported_service=""})
+                  - (
+                    ha_open_outage_start_timestamp_seconds{exported_service=""}
+                    and present_over_time(ha_open_outage_start_timestamp_seconds[89s])
+                  )
+                ),
+                "target_site", "$1", "scope", "(.+)"
               )
             )
             > on (namespace, env, environment, team) group_left (answers) topk by (namespace, env, environment, team) (
@@ -1101,9 +1102,7 @@ groups:
         expr: >-
           (
             max by (namespace, env, environment, team) (
-              max by (namespace, env, environment, team, scope) (
-                ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-              )
+              ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
             ) == 0
           )
           unless on (namespace, env, environment, team) (
@@ -1198,13 +1197,13 @@ groups:
             )
             unless site:resolver_fails:fresh
             unless on (namespace, env, environment, team) (
-              max by (namespace, env, environment, team) (
-                max by (namespace, env, environment, team, scope) (
+              (
+                max by (namespace, env, environment, team) (
                   ha_service_up{service="site_path",exported_service=""} and present_over_time(ha_service_up[89s])
-                )
-              ) == 0
+                ) == 0
+              )
+              or site:active_down:fresh
             )
-            unless on (namespace, env, environment, team) site:active_down:fresh
           )
           or max by (namespace, env, environment, team, scope) (
             label_replace(
@@ -1238,8 +1237,7 @@ groups:
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
       # A site that serves its users does no harm in DNS. After an outage of all sites, the provider needs some time to
-      # notice that one is up. An exporter inside a site cannot see whether users reach it. It counts only while no exporter
-      # outside has a result.
+      # notice that one is up.
       - alert: SiteFailoverOverdue
         expr: >-
           (
@@ -1259,29 +1257,13 @@ groups:
             > on (namespace, env, environment, team) group_left ()
               max by (namespace, env, environment, team) (site_failover_overdue_objective_seconds)
           )
-          unless (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 1
-          )
+          unless (site:up:fresh and present_over_time(site:up:fresh[89s])) == 1
           unless on (namespace, env, environment, team) (
             min_over_time(max by (namespace, env, environment, team) (site:up:fresh)[5m:15s]) == 0
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
+            or (
+              ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|RedisNoMaster",alertstate="firing"}
+              unless on (namespace, env, environment, team) ALERTS{alertname="SiteFailoverOverdue",alertstate="firing"}
+            )
           )
         keep_firing_for: 1m
         labels:
@@ -1310,56 +1292,38 @@ groups:
   - name: site-probe-normal
     interval: 15s
     rules:
+      # For rules that are evaluated less often than site:up:fresh. An exporter inside a site cannot see whether users reach
+      # it. It counts only while no exporter outside has a result.
+      - record: site:serving
+        expr: >-
+          (
+            max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
+            )
+            or max by (namespace, env, environment, team, target_site) (
+              label_join(
+                ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
+                "target_site", "", "scope"
+              )
+            )
+          ) == 1
+
       # Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.
-      # An exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
       - record: site:unreached_since_timestamp_seconds
         expr: >-
           (
             last_over_time(site:unreached_since_timestamp_seconds[1m])
-            or (
-              time()
-              * (
-                (
-                  max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                    unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-                  )
-                  or max by (namespace, env, environment, team, target_site) (
-                    label_join(
-                      ha_service_up{service="site",scope!="all",exported_service=""}
-                      and present_over_time(ha_service_up[89s]),
-                      "target_site", "", "scope"
-                    )
-                  )
-                ) == 1
-              )
-            )
+            or time() * (site:serving and present_over_time(site:serving[89s]))
           )
-          and on (namespace, env, environment, team, target_site) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 1
-          )
+          and on (namespace, env, environment, team, target_site) (site:serving and present_over_time(site:serving[89s]))
           and on (namespace, env, environment, team, target_site) (
             (
               (
-                group by (namespace, env, environment, team, target_site) (
+                (
                   site_check_failure_info{check!="public",check!="provider",reason=~"connect_timeout|unreachable"}
                   or (
                     site_check_failure_info{check!="public",check!="provider",reason=~"connect_.*|unreachable"}
@@ -1393,34 +1357,27 @@ groups:
                 )
               )
               or (
-                group by (namespace, env, environment, team, target_site) (
-                  postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                postgres_ha_member_state{state=~"timeout|unreachable"} == 1
+                and on (namespace, env, environment, team, target_site) label_join(
+                  ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
+                  and present_over_time(ha_cause_info[89s]),
+                  "target_site", "", "who"
                 )
-                and on (namespace, env, environment, team, target_site)
-                  group by (namespace, env, environment, team, scope, target_site) (
-                    label_join(
-                      ha_cause_info{service="postgres",cause="site_silent",exported_service=""}
-                      and present_over_time(ha_cause_info[89s]),
-                      "target_site", "", "who"
-                    )
-                  )
                 unless on (namespace, env, environment, team, target_site) site_check_up{check!="public",check!="provider"}
               )
             )
             unless on (namespace, env, environment, team, target_site) (
-              group by (namespace, env, environment, team, target_site) (
+              (
                 (
-                  (
-                    postgres_ha_member_state{state=~"primary|read_only|standby"}
-                    and present_over_time(postgres_ha_member_state[89s])
-                  ) == 1
-                )
-                or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
-                or (
-                  redis_sentinel_node_site_info
-                  and on (namespace, env, environment, team, master_name, node) (
-                    (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
-                  )
+                  postgres_ha_member_state{state=~"primary|read_only|standby"}
+                  and present_over_time(postgres_ha_member_state[89s])
+                ) == 1
+              )
+              or (postgres_ha_etcd_up and present_over_time(postgres_ha_etcd_up[89s])) == 1
+              or (
+                redis_sentinel_node_site_info
+                and on (namespace, env, environment, team, master_name, node) (
+                  (redis_sentinel_node_up and present_over_time(redis_sentinel_node_up[89s])) == 1
                 )
               )
               or (site_observer_info and present_over_time(site_observer_info[89s]))
@@ -1530,10 +1487,10 @@ groups:
           status_url: >-
             {{ with query "sentinel:links{status!=''}" }}{{ first . | label "status" }}{{ end }}
 
-      # Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.
+      # Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.
       - record: site:exporters_out_of_reach
         expr: >-
-          count by (namespace, env, environment, team) (
+          count by (namespace, env, environment, team, job, instance) (
             label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
             and on (namespace, env, environment, team, exporter_host) (
               label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
@@ -1544,7 +1501,6 @@ groups:
               )
             )
           )
-          == count by (namespace, env, environment, team) (up{job="site-probe"})
 
       # Each environment needs an exporter if it has a target in this job, or had an exporter in any job within the last day.
       # An exporter whose labels have changed is not missing. It is missing if its target is down, or if its address was in
@@ -1585,7 +1541,10 @@ groups:
             )
             or (absent(up{job="site-probe"}) unless on () last_over_time(site_down_objective_seconds[1d]))
           )
-          unless site:exporters_out_of_reach
+          unless (
+            sum by (namespace, env, environment, team) (site:exporters_out_of_reach)
+            == count by (namespace, env, environment, team) (up{job="site-probe"})
+          )
         for: 90s
         keep_firing_for: 1m
         labels:
@@ -1729,22 +1688,23 @@ groups:
             )
           )
 
+      - record: site:outage_end_timestamp_seconds
+        expr: >-
+          max by (namespace, env, environment, team, service, scope) (
+            (
+              ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+              - on (namespace, env, environment, team, job, instance) group_left ()
+                max by (namespace, env, environment, team, job, instance) (
+                  sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
+                )
+            )
+            or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
+          )
+
       # The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.
       - record: site:acceptable_outage_end_timestamp_seconds
         expr: >-
-          (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
-            )
-            < time() - 90
-          )
+          (site:outage_end_timestamp_seconds and present_over_time(site:outage_end_timestamp_seconds[89s])) < time() - 90
           and (
             (site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s]))
             <= on (namespace, env, environment, team) group_left ()
@@ -1757,16 +1717,7 @@ groups:
         expr: >-
           site:last_outage_low_seconds and present_over_time(site:last_outage_low_seconds[89s])
           unless (
-            max by (namespace, env, environment, team, service, scope) (
-              (
-                ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
-                - on (namespace, env, environment, team, job, instance) group_left ()
-                  max by (namespace, env, environment, team, job, instance) (
-                    sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)
-                  )
-              )
-              or ha_last_outage_end_timestamp_seconds{service="site",scope="all",exported_service=""}
-            )
+            (site:outage_end_timestamp_seconds and present_over_time(site:outage_end_timestamp_seconds[89s]))
             < max_over_time(site:acceptable_outage_end_timestamp_seconds[65m]) + 5
           )
 
@@ -1812,29 +1763,12 @@ groups:
   - name: site-probe-tickets
     interval: 30s
     rules:
-      # The provider checks another URL than the one that users need. That matters only if another site could serve them. An
-      # exporter inside a site cannot see whether users reach it. It counts only while no exporter outside has a result.
+      # The provider checks another URL than the one that users need. That matters only if another site could serve them.
       - alert: SiteProviderCheckMisleads
         expr: >-
           max by (namespace, env, environment, team, target_site) (site_check_up{check="provider"}) == 1
           and (site:not_serving and present_over_time(site:not_serving[89s]))
-          and on (namespace, env, environment, team) (
-            (
-              max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-                unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-              )
-              or max by (namespace, env, environment, team, target_site) (
-                label_join(
-                  ha_service_up{service="site",scope!="all",exported_service=""} and present_over_time(ha_service_up[89s]),
-                  "target_site", "", "scope"
-                )
-              )
-            ) == 1
-          )
+          and on (namespace, env, environment, team) (site:serving and present_over_time(site:serving[89s]))
         for: 2m
         keep_firing_for: 1m
         labels:
@@ -1918,11 +1852,13 @@ groups:
           )
           unless on (namespace, env, environment, team, target_site, check)
             site_check_cause_info{cause=~"tunnel_down|tunnel_mtu"}
-          unless on (namespace, env, environment, team, target_site) site:not_serving
           unless on (namespace, env, environment, team, target_site) (
-            ALERTS{alertname="SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team, target_site)
-              ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+            site:not_serving
+            or (
+              ALERTS{alertname="SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team, target_site)
+                ALERTS{alertname="SiteDependencyDown",alertstate="firing"}
+            )
           )
           unless on (namespace, env, environment, team) (
             ALERTS{alertname=~"PostgresNoLeader|PostgresPromoteByHand|PostgresWriteRouteDown|PostgresWriteRouteReadOnly|RedisNoMaster|RedisWriteRouteDown",alertstate="firing"}
@@ -2093,15 +2029,17 @@ groups:
             or max by (namespace, env, environment, team, peer) (site_wireguard_up) == 0
           )
           unless on (namespace, env, environment, team) (
-            site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
-            and on (namespace, env, environment, team, target_site) (
-              max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+            (
+              site_check_failure_info{check="public",reason=~"connect_timeout|unreachable"}
+              and on (namespace, env, environment, team, target_site) (
+                max by (namespace, env, environment, team, target_site) (site_check_up) == 0
+              )
+              unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
             )
-            unless on (namespace, env, environment, team, job, instance, target_site) site_observer_info
-          )
-          unless on (namespace, env, environment, team) (
-            ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
-            unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
+            or (
+              ALERTS{alertname=~"SiteLost|SiteLinkDown",alertstate="firing"}
+              unless on (namespace, env, environment, team) ALERTS{alertname="SiteVpnDown",alertstate="firing"}
+            )
           )
         for: 90s
         keep_firing_for: 1m
@@ -2411,9 +2349,12 @@ groups:
           max by (namespace, env, environment, team, target_site, check, reason) (
             site_check_failure_info{check!="public"} and present_over_time(site_check_failure_info[89s])
           )
-          unless on (namespace, env, environment, team, target_site, check) site_check_up
           unless on (namespace, env, environment, team, target_site, check) (
-            site_check_failure_info{check="provider"} unless on (namespace, env, environment, team) site_info{role="standby"}
+            site_check_up
+            or (
+              site_check_failure_info{check="provider"}
+              unless on (namespace, env, environment, team) site_info{role="standby"}
+            )
           )
         for: 1h
         keep_firing_for: 1m
@@ -2482,17 +2423,7 @@ groups:
               and on (namespace, env, environment, team) site_down_objective_seconds
             )
           )
-          unless on (namespace, env, environment, team, job, instance) (
-            label_replace(up{job="site-probe"}, "exporter_host", "$1", "instance", "(.+):[0-9]+")
-            and on (namespace, env, environment, team, exporter_host) (
-              label_replace(last_over_time(site_observer_info[1d]), "exporter_host", "$1", "instance", "(.+):[0-9]+")
-              and on (namespace, env, environment, team, target_site)
-                ALERTS{alertname=~"SiteLost|SiteLinkDown|SiteStandbyNotReady"}
-              unless on (namespace, env, environment, team, target_site) (
-                site_observer_info and present_over_time(site_observer_info[89s])
-              )
-            )
-          )
+          unless site:exporters_out_of_reach
         for: 5m
         keep_firing_for: 1m
         labels:
@@ -2543,7 +2474,7 @@ groups:
               group by (namespace, env, environment, team, scope) (
                 last_over_time(ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}[8m])
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  group by (namespace, env, environment, team, scope, cause_alert) (
+                  (
                     ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
                     and present_over_time(ha_cause_level_info[89s])
                   )
@@ -2557,10 +2488,8 @@ groups:
                 )
               )
               and on (namespace, env, environment, team, scope) (
-                group by (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
-                  and present_over_time(ha_cause_level_info[89s])
-                )
+                ha_cause_level_info{service=~"site|site_path",cause_level!="note",exported_service=""}
+                and present_over_time(ha_cause_level_info[89s])
                 unless on (namespace, env, environment, team, scope, cause_alert) label_replace(
                   label_replace(
                     ALERTS{component="site",alertstate="firing",alertname!="SiteNeedsAttention"},
@@ -2613,26 +2542,30 @@ groups:
                     )
                   )
                 )
-                unless on (namespace, env, environment, team, scope, cause_alert) site:active_alerts
                 unless on (namespace, env, environment, team, cause_alert) site:active_alerts
                 unless on (namespace, env, environment, team, scope, cause_alert) (
-                  ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
-                  and on (namespace, env, environment, team, scope) (
-                    ha_service_up{service=~"site|site_path|site_check",exported_service=""}
-                    unless on (namespace, env, environment, team, job, instance, scope)
-                      ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                  site:active_alerts
+                  or (
+                    ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    and on (namespace, env, environment, team, scope) (
+                      ha_service_up{service=~"site|site_path|site_check",exported_service=""}
+                      unless on (namespace, env, environment, team, job, instance, scope)
+                        ha_cause_level_info{service=~"site|site_path|site_check",cause_alert=~".+(NobodyLooking|NotMonitored)",exported_service=""}
+                    )
                   )
                 )
               )
               unless on (namespace, env, environment, team, scope) (
-                ha_open_outage_seconds{service=~"site|site_path|site_check",exported_service=""}
-                < ha_rto_objective_seconds{exported_service=""}
-              )
-              unless on (namespace, env, environment, team, scope) (
-                site:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
-                unless on (namespace, env, environment, team, scope) label_replace(
-                  ALERTS{alertname="SiteNeedsAttention",alertstate="firing"},
-                  "scope", "$1", "target_site", "(.+)"
+                (
+                  ha_open_outage_seconds{service=~"site|site_path|site_check",exported_service=""}
+                  < ha_rto_objective_seconds{exported_service=""}
+                )
+                or (
+                  site:active_alerts{alertstate="firing",severity!="info",cause_alert!~".+(Failover|FailoverAborted|FailoverUnexpected|RtoMissed|SplitBrainOver|LeaderCrashing|NodeRestarting)"}
+                  unless on (namespace, env, environment, team, scope) label_replace(
+                    ALERTS{alertname="SiteNeedsAttention",alertstate="firing"},
+                    "scope", "$1", "target_site", "(.+)"
+                  )
                 )
               )
               unless on (namespace, env, environment, team) (
@@ -2705,8 +2638,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_active{exported_service!="",exported_service=~"site|site_path"}
-              and present_over_time(ha_active{exported_service!=""}[89s]),
+              ha_active{exported_service=~"site|site_path"} and present_over_time(ha_active{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
           )
@@ -2715,7 +2647,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_info{exported_service!="",exported_service=~"site|site_path"}
+              ha_cause_info{exported_service=~"site|site_path"}
               and present_over_time(ha_cause_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2725,7 +2657,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_cause_level_info{exported_service!="",exported_service=~"site|site_path"}
+              ha_cause_level_info{exported_service=~"site|site_path"}
               and present_over_time(ha_cause_level_info{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2735,7 +2667,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_downtime_ratio{exported_service!="",exported_service=~"site|site_path"}
+              ha_downtime_ratio{exported_service=~"site|site_path"}
               and present_over_time(ha_downtime_ratio{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2745,7 +2677,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_look_interval_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_look_interval_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_look_interval_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2755,7 +2687,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_open_outage_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_open_outage_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2765,7 +2697,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_open_outage_start_timestamp_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_open_outage_start_timestamp_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_open_outage_start_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2775,7 +2707,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_recent_outages{exported_service!="",exported_service=~"site|site_path"}
+              ha_recent_outages{exported_service=~"site|site_path"}
               and present_over_time(ha_recent_outages{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2785,7 +2717,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_rto_objective_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_rto_objective_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_rto_objective_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2795,7 +2727,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_service_up{exported_service!="",exported_service=~"site|site_path"}
+              ha_service_up{exported_service=~"site|site_path"}
               and present_over_time(ha_service_up{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2805,7 +2737,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_since_last_failure_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_since_last_failure_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_since_last_failure_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2820,7 +2752,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_failovers_total{exported_service!="",exported_service=~"site|site_path"}
+              ha_failovers_total{exported_service=~"site|site_path"}
               and present_over_time(ha_failovers_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2830,7 +2762,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_end_timestamp_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_last_outage_end_timestamp_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_last_outage_end_timestamp_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2840,7 +2772,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_last_outage_low_seconds{exported_service!="",exported_service=~"site|site_path"}
+              ha_last_outage_low_seconds{exported_service=~"site|site_path"}
               and present_over_time(ha_last_outage_low_seconds{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )
@@ -2850,7 +2782,7 @@ groups:
         expr: >-
           max without (exported_service) (
             label_join(
-              ha_unavailable_seconds_total{exported_service!="",exported_service=~"site|site_path"}
+              ha_unavailable_seconds_total{exported_service=~"site|site_path"}
               and present_over_time(ha_unavailable_seconds_total{exported_service!=""}[89s]),
               "service", "", "exported_service"
             )

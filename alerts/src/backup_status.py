@@ -136,11 +136,12 @@ RULES: list[Rule] = [
             archive_timeout is not set. Look at pg_stat_archiver and the log of the primary.""",
         dashboard=OVERVIEW, covered_by={"PostgresNoLeader|PostgresPromoteByHand": ""}),
 
+    record("backup:silent_sites", f"group by (target_site) {SILENT_SITES}"),
     alert(
         "BackupCopiesLate", P2, for_="5m", site=TARGET_SITE,
-        expr=f"""
-            max by (backup, place, target_site) (sum without (state) (backup_copies{{state=~"late|different"}})) > 0
-            unless on (target_site) {SILENT_SITES}""",
+        expr="""
+            max by (backup, place, target_site) (sum without (state) (backup_copies{state=~"late|different"})) > 0
+            unless on (target_site) backup:silent_sites""",
         summary="""
             {{ $labels.backup }}: {{ $value }} {{ if eq $value 1.0 }}backup is{{ else }}backups are{{ end }}
             missing or different in {{ $labels.place }}""",
@@ -194,7 +195,7 @@ RULES: list[Rule] = [
                 and on (backup) backup_copies{place=~"pgBackRest repo.+",state="late"} > 0),
               "place", "pgBackRest", "", ""), "target_site", "all", "", "")
             or backup:wal_archive_state{state="ok"}) == 0
-            unless on (target_site) """ + SILENT_SITES,
+            unless on (target_site) backup:silent_sites""",
         summary="""
             {{ $labels.backup }}: """ + IF_ARCHIVE_IS_EMPTY + """the WAL archive is empty or does not exist{{ else
             }}cannot read {{$labels.place}}{{ range printf "max
@@ -253,7 +254,7 @@ RULES: list[Rule] = [
 
     freshness("backup"),
     *needs_attention(FILE, "Backup", "backup",
-                     excused=f'ha_cause_level_info{{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"}} and on () {SILENT_SITES}'),
+                     excused='ha_cause_level_info{cause_alert=~"BackupCopiesLate|BackupPlaceUnreadable"} and on () backup:silent_sites'),
 
     *exporter_faults("Backup", MARKER),
     *certificate_expiring("backup", MARKER),

@@ -58,7 +58,8 @@ def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dic
     sends one notification for the machine.
 
     window: how long the label stays. It has to outlast the alerts, because a label that changes starts a new one.
-    needs: for each alert, a series without which it cannot fire. That keeps it firing if no machine has failed."""
+    needs: for each alert, a series without which it cannot fire. That keeps it firing if no machine has failed.
+    These alerts share a record, which is named after the first. So they should have one interval, and must fit into one group."""
     failed = f'group by (scope, failed_machine) (last_over_time(ha_failed_machine_info{{service="{service}"}}[{window}]))'
     # A choice between two machines could change at each evaluation, and the alert would then never fire.
     shared = f"""
@@ -66,15 +67,19 @@ def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dic
         and on (failed_machine) count by (failed_machine) ({failed}) > 1
         and on (scope) count by (scope) ({failed}) == 1"""
 
-    def labelled(rule: Rule) -> list[Rule]:
+    alerts = [rule for rule in rules if isinstance(rule, Alert) and rule.name in needs]
+    for label in sorted({one.of for one in alerts} - {"scope"}):
+        shared = f'label_replace({shared}, "{label}", "$1", "scope", "(.+)")'
+    machine = record(f"{service}:failed_machine:{re.sub('(?<=.)(?=[A-Z])', '_', next(iter(needs))).lower()}", shared)
+
+    def labelled(rule: Rule) -> Rule:
         if not isinstance(rule, Alert) or rule.name not in needs:
-            return [rule]
-        # Each alert has its own record, which would otherwise join them all in one group.
-        machine = record(f"{service}:failed_machine:{re.sub('(?<=.)(?=[A-Z])', '_', rule.name).lower()}",
-                         shared if rule.of == "scope" else f'label_replace({shared}, "{rule.of}", "$1", "scope", "(.+)")')
+            return rule
         each = f"{machine.name} or on ({rule.of}) group by ({rule.of}) ({needs[rule.name]})"
-        return [machine, replace(rule, expr=f"({rule.expr}) * on ({rule.of}) group_left (failed_machine) ({each})")]
-    return [one for rule in rules for one in labelled(rule)]
+        return replace(rule, expr=f"({rule.expr}) * on ({rule.of}) group_left (failed_machine) ({each})")
+
+    first = rules.index(alerts[0])
+    return [*rules[:first], machine, *map(labelled, rules[first:])]
 
 
 def freshness(prefix: str, recorded: bool = False) -> Threshold:
@@ -104,8 +109,8 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
         ) > scalar({shared.name})"""
     out_of_reach = record(
         f"{begin.lower()}:exporters_out_of_reach",
-        why="Exporters that were all lost with their site, or are behind a broken link, are a detail of that alert for a day.",
-        expr=f'count({targets_on_silent_sites(job)}) == count(up{{job="{job}"}})')
+        why="Exporters that were lost with their site, or are behind a broken link, are a detail of that alert for a day.",
+        expr=f"count by (job, instance) ({targets_on_silent_sites(job)})")
     return [shared, out_of_reach, alert(
         f"{begin}NoExporter", priority, for_=for_, labels={"job": job},
         when=f"no {job}-exporter of an environment has responded for {for_.replace('s', ' s')}",
@@ -119,7 +124,7 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
             unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
             or (absent(up{{job="{job}"}}) unless on () ({lately})))
-            unless on () {out_of_reach.name}""",
+            unless on () sum({out_of_reach.name}) == count(up{{job="{job}"}})""",
         summary=f"{job}: no exporter responds",
         description=f"""
                    Prometheus cannot scrape any exporter of this kind, or has no target for it. {unwatched} not
@@ -138,7 +143,7 @@ def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
         expr=f"""
             (max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
             or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker}))
-            unless on (job, instance) {targets_on_silent_sites(job)}""",
+            unless on (job, instance) {begin.lower()}:exporters_out_of_reach""",
         summary="{{ $labels.instance }}: the exporter does not respond",
         description=f"Another exporter still monitors the service, but only from {left}",
         dashboard=OVERVIEW)
@@ -235,7 +240,7 @@ def name_conflict(expr: str, name: str, why: str, of: str = "") -> Alert:
 def start_time(prefix: str, job: str) -> Named:
     return define(
         f"{prefix}:start_time_seconds",
-        expr=f'true_time(sentinel_exporter_start_time_seconds) or true_time(process_start_time_seconds{{job="{job}"}})')
+        expr=f'true_time(sentinel_exporter_start_time_seconds or process_start_time_seconds{{job="{job}"}})')
 
 
 def young_exporters(prefix: str, job: str, window: str) -> Named:
@@ -289,8 +294,9 @@ def reported_outage(prefix: str, match: str, seconds: str = "") -> Named:
 def reportable_outage(prefix: str, match: str, within_objective: str) -> list[Rule]:
     """Records PREFIX:reportable_outage_seconds from PREFIX:last_outage_low_seconds, which `within_objective` compares."""
     low, acceptable = f"{prefix}:last_outage_low_seconds", f"{prefix}:acceptable_outage_end_timestamp_seconds"
-    end = f"max by (service, scope) (true_time(ha_last_outage_end_timestamp_seconds{{{match}}}))"
+    end = f"{prefix}:outage_end_timestamp_seconds"
     return [
+        record(end, f"max by (service, scope) (true_time(ha_last_outage_end_timestamp_seconds{{{match}}}))"),
         record(
             acceptable, stays_true=True,
             why="The end of the last outage, if that was within the objective. The rule waits until all exporters were scraped.",
@@ -332,14 +338,11 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                     and time() - true_time(ha_last_outage_end_timestamp_seconds)
                       < scalar({prefix}:event_window_seconds)
                   )
-                  or (
+                  or 0 * (
                     0 * ha_look_interval_seconds{{{match}}}
-                    and on (job, instance, service, scope) (
-                      0 * ha_look_interval_seconds
-                      + on (job, instance) group_left () {prefix}:start_time_seconds
-                      < on (service, scope) group_left ()
-                      max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))
-                    )
+                    + on (job, instance) group_left () {prefix}:start_time_seconds
+                    < on (service, scope) group_left ()
+                    max by (service, scope) (true_time(ha_last_outage_start_timestamp_seconds))
                   )
                 )
                 {unless_behind_link}"""),
@@ -350,7 +353,7 @@ def last_outage(prefix: str, job: str, match: str, spans_sites: bool = False) ->
                 When an outage ended that was too long, once all exporters were scraped. A later, shorter outage replaces it in
                 the exporters' series.""",
             expr=f"""
-                max by (service, scope) (true_time(ha_last_outage_end_timestamp_seconds))
+                {prefix}:outage_end_timestamp_seconds
                 and on (service, scope)
                 {too_long % ""}
                 and on (service, scope)
@@ -391,8 +394,7 @@ def weakened(begin: str, prefix: str, service: str, scope: str, failed_parts: st
                   {fatal}
                   and on ({what}, holder)
                   {prefix}:survivable_timestamp_seconds < time() - scalar({prefix}:freshness_seconds)
-                  and on ({what}, holder)
-                  {prefix}:survivable_timestamp_seconds > time() - scalar({prefix}:weakened_window_seconds)
+                    > time() - scalar({prefix}:weakened_window_seconds)
                 )
                 or
                 group by ({what}) (fresh(ha_without{{service="{service}",by="part",after=~"by_hand|down"}}))

@@ -31,8 +31,8 @@ def _unreported_faults(file: RuleFile, name: str, label: str, services: str, by_
             group by (scope) (
               fresh(ha_cause_level_info{{service=~"{services}",cause_level!="note",cause_alert!~"{exempt}"}})
               {f"unless ({excused})" if excused else ""}
-              unless on (scope, cause_alert) {active.name}
               unless on (cause_alert) {active.name}{"" if by_name else '{scope=""}'}
+              unless on (scope, cause_alert) {active.name}
               unless on (scope, cause_alert) (
                 {blind} and on (scope) (ha_service_up{{service=~"{services}"}} unless on (job, instance, scope) {blind})))
             unless on (scope) ha_open_outage_seconds{{service=~"{services}"}} < ha_rto_objective_seconds

@@ -7,10 +7,11 @@ from dataclasses import dataclass, replace
 
 from promql import Literal, Matcher, Node, Selector, names_in, one_line, parse, walk
 from pruning import without_site_probe
-from rewrite import WAS_RENAMED, Rewriter
+from rewrite import Rewriter
 from rule import P0, P1, P2, SEVERITIES, TUNED_ALERTS, Alert, Compiled, Named, Rule, RuleFile, Threshold, record
 from schedule import MOST_RULES, NORMAL_INTERVAL, SLOW_INTERVAL, TICKET_INTERVAL, Part, parts_of, seconds
 from settings import EXPORTERS, LINKS, Settings
+from simplify import simplified
 
 MOST_DEPTH = 2  # Recording rules between a P0 or P1 and the exporters' series.
 LOOKBACK_SECONDS = 300  # An alert that waits this long outlasts a series that was never marked stale.
@@ -63,9 +64,9 @@ class Compiler:
         source = _source_of(rule) if isinstance(rule, Alert) else rule.expr
         is_patient = isinstance(rule, Alert) and seconds(self.settings.for_.get(rule.name, rule.for_)) >= LOOKBACK_SECONDS
         if is_patient or self.file.group not in EXPORTERS:
-            return self.rewriter.rewrite(source)
+            return simplified(self.rewriter.rewrite(source))
         may_be_late = isinstance(rule, Alert) and rule.priority != P0
-        return self.rewriter.rewrite(self.rewriter.with_fresh_records(source, rule.name, may_be_late))
+        return simplified(self.rewriter.rewrite(self.rewriter.with_fresh_records(source, rule.name, may_be_late)))
 
     def _alert(self, alert: Alert) -> Compiled:
         queried: set[str] = set()
@@ -182,7 +183,7 @@ def _corrected_copies(compiler: Compiler, parts: list[Part]) -> list[Group]:
         read = {name for rule in part for name in names_in(rule.expr) | rule.queried if name.startswith("ha_")}
         intervals |= dict.fromkeys(read, interval if interval == file.interval else NORMAL_INTERVAL)
     copies = [compiler.compile(record(name, f"""max without (exported_service) (label_join(
-                  fresh({name}{{{WAS_RENAMED},exported_service=~"{file.services}"}}), "service", "", "exported_service"))"""))
+                  fresh({name}{{exported_service=~"{file.services}"}}), "service", "", "exported_service"))"""))
               for name in sorted(intervals)]
     return _arranged(f"{file.group}-renamed-labels", file, copies, [Part(intervals[copy.name], [copy]) for copy in copies], """
         These rules normally record nothing. If Prometheus has renamed the label `service` to `exported_service`, they record

@@ -134,7 +134,7 @@ RULES: list[Rule] = [
         "postgres:leader_up:fresh",
         expr="""
             max by (pg_cluster) (label_replace(
-              postgres:service_up:fresh{service="postgres"}, "pg_cluster", "$1", "scope", "(.+)"))"""),
+              fresh(ha_service_up{service="postgres"}), "pg_cluster", "$1", "scope", "(.+)"))"""),
     *open_outage("postgres", 'service=~"postgres.*"'),
     record(
         "postgres:promotion_patience_seconds",
@@ -808,7 +808,7 @@ RULES: list[Rule] = [
             disagreed with SQL for more than a minute.""",
         dashboard=HEALTH, of="pg_cluster"),
 
-    define(
+    record(
         "postgres:connections:ratio",
         why="Only superusers can use the reserved connections.",
         expr="""
@@ -818,8 +818,7 @@ RULES: list[Rule] = [
             / on (pg_cluster, target_site, member) (
               max by (pg_cluster, target_site, member) (postgres_ha_max_connections)
               - max by (pg_cluster, target_site, member) (postgres_ha_reserved_connections)
-            )""",
-        recorded=True),
+            )"""),
     alert(
         "PostgresConnectionsNearLimit", P2, for_="5m", site=TARGET_SITE,
         expr="""
@@ -1362,5 +1361,6 @@ RULES: list[Rule] = [
         dashboard=FAILOVER, of="pg_cluster"),
 ]
 RULES = with_failed_machine(RULES, "postgres", "5m", {
-    "PostgresNoFailoverCandidate": "postgres_ha_expected_members",
+    "PostgresNoFailoverCandidate": "postgres_ha_expected_members"})
+RULES = with_failed_machine(RULES, "postgres", "5m", {
     "PostgresStandbyMissing": "postgres_ha_expected_members"})

@@ -117,8 +117,8 @@ RULES: list[Rule] = [
     define(
         "redis:set_of_node",
         why="A node's own series do not name its master, so the rules add that label. Two sites may use one address.",
-        expr="topk by (job, instance, node) (1, group by (job, instance, node, master_name) (redis_sentinel_node_up))"),
-    define(
+        expr="topk by (job, instance, node) (1, redis_sentinel_node_up >= bool 0)"),
+    record(
         "redis:sets_of_sentinel",
         why="Two sites may each have a Sentinel at one address. Their masters and deployments tell them apart.",
         expr="""
@@ -701,7 +701,7 @@ RULES: list[Rule] = [
         expr=f"""
             {_by_node('redis_sentinel_node_connected_clients')}
             / on (master_name, node) ({_by_node('redis_sentinel_node_max_clients')} > 0)"""),
-    define(
+    record(
         "redis:crowded_sentinels",
         expr="""
             redis_sentinel_sentinel_connected_clients / redis_sentinel_sentinel_max_clients
@@ -1039,15 +1039,20 @@ def _with_deployment(rule: Rule) -> Rule:
 
 RULES = [_with_deployment(rule) for rule in RULES]
 RULES = with_failed_machine(RULES, "redis", "5m", {
-    "RedisNoMaster": 'ha_rto_objective_seconds{service="redis"}',
-    "RedisFailoverNotPossible": "redis_sentinel_failover_possible",
-    "RedisWeakened": "redis:new_weakness:fresh",
+    "RedisNoMaster": 'ha_rto_objective_seconds{service="redis"}'})
+RULES = with_failed_machine(RULES, "redis", "5m", {
+    "RedisFailoverNotPossible": "redis_sentinel_failover_possible"})
+RULES = with_failed_machine(RULES, "redis", "5m", {
     "RedisSentinelMissing": "redis:missing_sentinels:fresh",
-    "RedisReplicaMissing": "redis:missing_replicas",
+    "RedisReplicaMissing": "redis:missing_replicas"})
+RULES = with_failed_machine(RULES, "redis", "5m", {
+    "RedisWeakened": "redis:new_weakness:fresh"})
+RULES = with_failed_machine(RULES, "redis", "5m", {
     "RedisGhostSentinel": "redis_sentinel_ghost_sentinels",
     "RedisReplicaListWrong": "redis_sentinel_ghost_replicas or redis_sentinel_unknown_replicas"})
 RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisFailover": "redis:changes",
     "RedisNodeRestarting": "redis:restarts:increase1h",
-    "RedisRtoMissed": "redis:rto_objective_seconds or max_over_time(redis:last_outage_low_seconds[1h])",
+    "RedisRtoMissed": "redis:rto_objective_seconds or max_over_time(redis:last_outage_low_seconds[1h])"})
+RULES = with_failed_machine(RULES, "redis", "65m", {
     "RedisWritesLost": "redis:lost_writes:max1h or redis:canary_lost_writes"})

@@ -32,7 +32,7 @@ KEPT, ANY_ENVIRONMENT = "KEPT", "ANY_ENVIRONMENT"
 SAME_EVERYWHERE = {"sentinel:links", "month:number", "month:rest_seconds", "month:target_ratio"}
 # Recorded series whose environment is read from the label series_key: see all_sites.py.
 KEYED = {"global:active_sample_timestamp_seconds", "global:newest_sample_timestamp_seconds"}
-TRUE_TIME = """{series} - on (job, instance) group_left ()
+TRUE_TIME = """({series}) - on (job, instance) group_left ()
     (sentinel_exporter_time_seconds - timestamp(sentinel_exporter_time_seconds)) or {series}"""
 WAS_RENAMED = Matcher("exported_service", "!=", '""')
 LONGEST_FRESHNESS_SECONDS = 86400  # A threshold may be any number, but a range may not.
@@ -59,7 +59,7 @@ def _within(labels: frozenset[str] | None, allowed: Iterable[str]) -> bool:
     return labels is not None and labels <= frozenset(allowed)
 
 
-def _map_children(node: Node, change: Callable[[Node], Node]) -> Node:
+def map_children(node: Node, change: Callable[[Node], Node]) -> Node:
     if isinstance(node, Binary):
         return replace(node, left=change(node.left), right=change(node.right))
     if isinstance(node, Shifted):
@@ -79,9 +79,11 @@ def _filtered(node: Node, matcher: Matcher) -> Node:
     is_written = isinstance(node, Call) and Literal(f'"{matcher.label}"') in node.arguments[1:2]
     if is_dropped or is_written:
         raise ValueError(f"{matcher} cannot be applied to {one_line(node)}")
+    if isinstance(node, Binary) and node.operator == "and" and isinstance(node.right, Call) and node.right.function == "present_over_time":
+        return replace(node, left=_filtered(node.left, matcher))
     if isinstance(node, Binary) and node.operator != "or" and node.matching == "on" and matcher.label not in node.labels:
         return replace(node, left=_filtered(node.left, matcher))
-    return _map_children(node, lambda child: _filtered(child, matcher))
+    return map_children(node, lambda child: _filtered(child, matcher))
 
 
 def _with_kept(labels: tuple[str, ...], wanted: bool) -> tuple[str, ...]:
@@ -125,7 +127,7 @@ class Rewriter:
                 return node if excludes and may_be_late else Call("fresh", (node,))
             if isinstance(node, Binary) and node.operator == "unless":
                 return replace(node, left=guarded(node.left, excludes), right=guarded(node.right, not excludes))
-            return _map_children(node, lambda child: guarded(child, excludes))
+            return map_children(node, lambda child: guarded(child, excludes))
 
         return one_line(guarded(self.expand(parse(expression))))
 
@@ -150,7 +152,7 @@ class Rewriter:
             for matcher in node.matchers:
                 inlined = _filtered(inlined, matcher)
             return inlined
-        node = _map_children(node, self.expand)
+        node = map_children(node, self.expand)
         is_constant = isinstance(node, Call) and node.function == "scalar" and isinstance(node.arguments[0], Literal)
         return node.arguments[0] if is_constant and isinstance(node, Call) else node
 
@@ -162,14 +164,15 @@ class Rewriter:
         if not isinstance(series, Selector):
             raise ValueError(f"fresh() needs a series, not {one_line(series)}")
         seconds = min(self.thresholds[f"{self.prefix}:freshness_seconds"], LONGEST_FRESHNESS_SECONDS)
-        wider = replace(series, matchers=(WAS_RENAMED,) if WAS_RENAMED in series.matchers else ())
+        is_renamed = any(one.label == WAS_RENAMED.label for one in series.matchers)
+        wider = replace(series, matchers=(WAS_RENAMED,) if is_renamed else ())
         return Binary("and", series, Call("present_over_time", (Shifted(wider, f"[{max(math.ceil(seconds) - 1, 1)}s]"),)))
 
     def select(self, node: Node, only_time_is_read: bool = False) -> Node:
         """Adds the user's matchers, and replaces KEPT and the labels that Prometheus renames."""
         reads_only_time = isinstance(node, Call) and node.function in ("timestamp", "present_over_time")
         passes_it_on = only_time_is_read and isinstance(node, Shifted)
-        node = _map_children(node, lambda child: self.select(child, reads_only_time or passes_it_on))
+        node = map_children(node, lambda child: self.select(child, reads_only_time or passes_it_on))
         if isinstance(node, (Aggregation, Binary)):
             # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
             replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint", "exported_endpoint")}

@@ -270,12 +270,13 @@ RULES: list[Rule] = [
             held back. SiteDown or SitesDown reports the loss.""",
         dashboard=FAILOVER),
 
+    record("site:serving", "site:up == 1", why="For rules that are evaluated less often than site:up:fresh."),
     record(
         "site:unreached_since_timestamp_seconds",
         why="Since when none of the site's servers and none of its own checks has responded, while it seemed to serve its users.",
         expr=f"""
-            (last_over_time(site:unreached_since_timestamp_seconds[1m]) or time() * (site:up == 1))
-            and on (target_site) site:up == 1
+            (last_over_time(site:unreached_since_timestamp_seconds[1m]) or time() * site:serving)
+            and on (target_site) site:serving
             and on (target_site) {UNREACHED}"""),
     alert(
         "SiteLinkDown", P1, keep="3m", site=TARGET_SITE,
@@ -562,7 +563,7 @@ RULES: list[Rule] = [
         expr="""
             max by (target_site) (site_check_up{check="provider"}) == 1
             and on (target_site) site:not_serving
-            and on () site:up == 1""",
+            and on () site:serving""",
         summary="{{ $labels.target_site }}: does not serve users, but passes the check of the DNS provider",
         description="""
             The provider will not remove this site from DNS, or will send users back to it too early. The runbook says when
@@ -581,7 +582,7 @@ RULES: list[Rule] = [
               - true_time(site_failover_expected_timestamp_seconds)
             )
             > on () group_left () max(site_failover_overdue_objective_seconds)
-            unless on (target_site) site:up == 1
+            unless on (target_site) fresh(site:up:fresh) == 1
             unless on () min_over_time(max(site:up:fresh)[5m:15s]) == 0""",
         summary="""
             {{ $labels.target_site }}: fails the DNS provider's check, and is still in DNS {{ $value |

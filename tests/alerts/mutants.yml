@@ -925,7 +925,7 @@
 - {rule: SiteProviderCheckMisleads, name: whatever users see,
    old: "and on (target_site) site:not_serving", new: ""}
 - {rule: SiteProviderCheckMisleads, name: any check, old: '{check="provider"}) == 1', new: ") >= 0"}
-- {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) site:up == 1", new: ""}
+- {rule: SiteFailoverOverdue, name: also for a site that serves, old: "unless on (target_site) fresh(site:up:fresh) == 1", new: ""}
 - {rule: SiteFailoverOverdue, name: where nothing works,
    old: "unless on () min_over_time(max(site:up:fresh)[5m:15s]) == 0", new: ""}
 - {rule: SiteFailoverOverdue, name: no margin,
