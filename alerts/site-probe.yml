@@ -932,6 +932,7 @@ groups:
             "answers", "yes", "", ""
           )
 
+      # At a failback, users arrive shortly before the database, so a site that has long been down gets a minute from then.
       # The shortest outage that an exporter reports. Older exporters report only its start, by their own clock. A site whose
       # state is unknown may be serving the users. One that lacks a dependency may only await its promotion, which must not
       # change the pages on the lost site.
@@ -962,6 +963,10 @@ groups:
           )
           and on (namespace, env, environment, team, target_site) (
             site:active_down:fresh and present_over_time(site:active_down:fresh[89s])
+          )
+          unless on (namespace, env, environment, team, target_site) (
+            (site:patience_seconds{answers="yes"} and present_over_time(site:patience_seconds[89s])) > 0
+            unless on (namespace, env, environment, team, target_site) site:active_down:fresh offset 1m
           )
           unless on (namespace, env, environment, team) (
             (

@@ -369,9 +369,11 @@ RULES: list[Rule] = [
         when="""
             the active site has been down for longer than `objectives.down`, plus 75 s if it still responds, and longer
             while a database outage is within its RTO""",
+        why="At a failback, users arrive shortly before the database, so a site that has long been down gets a minute from then.",
         expr="""
             site:outage_seconds > on (target_site) group_left (answers) site:patience_seconds
             and on (target_site) site:active_down:fresh
+            unless on (target_site) (site:patience_seconds{answers="yes"} > 0 unless on (target_site) site:active_down:fresh offset 1m)
             unless on () (site:all_down or ALERTS{alertname="SitesDown"})""",
         summary="""
             {{ $labels.target_site }}: down for {{ $value | humanizeDuration }}""" + why_down("$labels.target_site") + """,

@@ -138,3 +138,23 @@ tests:
       - eval_time: 4m
         expr: 'group by (kind) (max_over_time(ALERTS{alertname="PostgresFailover"}[5m]))'
         exp_samples: [{labels: '{kind="failover"}', value: 1}]
+
+  - name: "SiteDown: quiet at the failback of a, whose database follows the users within a minute; that of b does not"
+    interval: 15s
+    input_series:
+      - {series: 'site_down_objective_seconds{env="a"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="home",check="public",env="a"}', values: 200x40}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="a"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="home",env="a"}', values: 0x18 1x21}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="a"}', values: 900+15x18 stale}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="a"}', values: 0x15 1x24}
+      - {series: 'site_down_objective_seconds{env="b"}', values: 15x40}
+      - {series: 'site_http_status_code{target_site="home",check="public",env="b"}', values: 200x40}
+      - {series: 'ha_service_up{service="site",scope="cloud",env="b"}', values: 1x40}
+      - {series: 'ha_service_up{service="site",scope="home",env="b"}', values: 0x40}
+      - {series: 'ha_open_outage_seconds{service="site",scope="home",env="b"}', values: 900+15x40}
+      - {series: 'ha_active{service="site",scope="all",holder="home",env="b"}', values: 0x15 1x24}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'group by (env) (max_over_time(ALERTS{alertname="SiteDown"}[7m]))'
+        exp_samples: [{labels: '{env="b"}', value: 1}]
