@@ -99,6 +99,8 @@ class Day:
 
     def start_monitoring(self):
         until("the link works", lambda: self.home.host.run("timeout", "5", "bash", "-c", ": </dev/tcp/10.0.0.2/5441") == "")
+        silence, = commands_of_step(5, "amtool", ALERTMANAGER=f"http://{self.cloud.address}:9093")
+        self.cloud.type("docker compose exec alertmanager " + silence)
         self.home.suite("up", "-d")
         log("its monitoring runs")
 
