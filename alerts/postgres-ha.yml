@@ -1375,6 +1375,7 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
@@ -1396,7 +1397,16 @@ groups:
                     unless on (namespace, env, environment, team, pg_cluster, target_site) (
                       postgres_ha_patroni_role{role="standby_leader"} == 1
                     )
-                    unless on (namespace, env, environment, team, pg_cluster) postgres:sites_without_standby
+                    unless on (namespace, env, environment, team, pg_cluster) (
+                      postgres:sites_without_standby
+                      or label_join(
+                        label_join(
+                          ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                          "pg_cluster", "", "scope"
+                        ),
+                        "target_site", "", "who"
+                      )
+                    )
                   )
                 )
               )
@@ -3000,6 +3010,7 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
+      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - alert: PostgresStandbyMissing
         expr: >-
           (
@@ -3040,7 +3051,14 @@ groups:
                           postgres_ha_patroni_role{role="standby_leader"} == 1
                         )
                         unless on (namespace, env, environment, team, pg_cluster) (
-                          postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s])
+                          (postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s]))
+                          or label_join(
+                            label_join(
+                              ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
+                              "pg_cluster", "", "scope"
+                            ),
+                            "target_site", "", "who"
+                          )
                         )
                       )
                     )

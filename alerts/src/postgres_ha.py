@@ -575,7 +575,7 @@ RULES: list[Rule] = [
               postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
               unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1
             )
-            unless on (pg_cluster) postgres:sites_without_standby"""),
+            unless on (pg_cluster) (postgres:sites_without_standby or postgres:former_leader_sites)"""),
     record(
         "postgres:sites_expecting_standby",
         why="A site should have several members, or its only member has streamed to a standby that is not configured.",

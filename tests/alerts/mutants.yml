@@ -115,7 +115,7 @@
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: a standby cluster has none to promote here,
    old: 'unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1', new: ""}
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: together with a site without any,
-   old: "unless on (pg_cluster) postgres:sites_without_standby", new: ""}
+   old: "unless on (pg_cluster) (postgres:sites_without_standby or postgres:former_leader_sites)", new: ""}
 - {rule: "postgres:healthy_members:count", alert: PostgresStandbyMissing, name: missing details counted as down,
    old: "unless on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 0\n              unless",
    new: "and on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 1\n              unless"}

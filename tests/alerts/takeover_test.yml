@@ -80,7 +80,13 @@ tests:
       - {series: 'postgres_ha_prospective_loss_seconds{pg_cluster="db",target_site="home",member="m1"}', values: 400x60}
       - {series: 'postgres_ha_etcd_up{pg_cluster="db",target_site="home",endpoint="e"}', values: 0x60}
       - {series: 'ha_cause_info{service="postgres",scope="db",who="home",cause="former_leader_site"}', values: 1x32 stale}
+      - {series: 'postgres_ha_patroni_role{pg_cluster="db",target_site="home",member="m1",role="replica"}', values: 1x60}
+      - {series: 'postgres_ha_expected_members{pg_cluster="db",target_site="cloud"}', values: 1x60}
+      - {series: 'postgres_ha_member_up{pg_cluster="db",target_site="cloud",member="c1"}', values: 1x60}
+      - {series: 'postgres_ha_member_writable{pg_cluster="db",target_site="cloud",member="c1"}', values: 1x60}
+      - {series: 'postgres_ha_patroni_failover_candidates{pg_cluster="db",target_site="cloud"}', values: 0x60}
     alert_rule_test:
+      - {eval_time: 7m, alertname: PostgresNoFailoverCandidate}
       - {eval_time: 7m, alertname: PostgresSiteWithoutStandby}
       - {eval_time: 7m, alertname: PostgresRpoAtRisk}
       - {eval_time: 7m, alertname: PostgresDcsWithoutQuorum}
