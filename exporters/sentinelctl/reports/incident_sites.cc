@@ -83,7 +83,8 @@ absl::StatusOr<std::vector<Outage>> SiteOutagesDuring(const Prometheus& promethe
   if (!found.ok()) return found;
   const auto last = prometheus.At(outage.reported, kOutageQuery);
   if (!last.ok()) return last.status();
-  std::ranges::move(OutagesIn(*last), std::back_inserter(*found));
+  // The shortest report may be that of the lost site's own exporter, which dates the outage from its boot.
+  std::ranges::move(OutagesByExporter(*last), std::back_inserter(*found));
   std::erase_if(*found, [&](const Outage& other) {
     return other.service != "site" || other.scope != site || !other.was_down || other.start > outage.end ||
            other.end < outage.start;
