@@ -79,11 +79,18 @@ bool IsServedElsewhere(const DataMark& expected, const DataMark& present, const 
   });
 }
 
+bool WasOnAnotherSite(const DataMark& expected, const MemberId& leader, const Members& members) {
+  return std::ranges::any_of(members, [&](auto& item) {
+    return item.first.site != leader.site && LabelOf(members, item.first) == expected.member;
+  });
+}
+
 // A server that was already running beside the previous leader has taken over. FailoverHistory measures what that lost,
-// but only if this process saw both. Otherwise a large gap may as well be a copy that was prepared beforehand.
-bool HasTakenOver(const DataMark& expected, const DataMark& present, const SqlLook& look) {
+// but only if this process saw both. Otherwise a large gap may as well be a copy that was prepared beforehand. It is
+// expected between sites, because the link may have failed first, and the exporter was lost with the leader.
+bool HasTakenOver(const DataMark& expected, const DataMark& present, const SqlLook& look, bool is_between_sites) {
   const bool saw_both = !expected.is_restored && present.member != expected.member;
-  if (!saw_both && present.position < expected.flushed - kOrdinaryLagBytes) return false;
+  if (!saw_both && !is_between_sites && present.position < expected.flushed - kOrdinaryLagBytes) return false;
   const double started = look.start_unix_seconds - look.clock_offset_seconds.value_or(0);
   return StartOf(look) != expected.start_microseconds && started < expected.seen_unix_seconds;
 }
@@ -139,7 +146,9 @@ void DataWatch::Observe(const Members& members, const MemberId& leader, const No
 
   const bool is_new = !missing_ || IsUnsettled(now);
   if (!expected_ || (is_new && IsServedElsewhere(*expected_, present_, members, now.at))) AdoptPresent();
-  const bool has_taken_over = missing_ != Kind::kOlderCopy && HasTakenOver(*expected_, present_, look);
+  const bool is_between_sites = expected_->is_restored && WasOnAnotherSite(*expected_, leader, members);
+  const bool has_taken_over =
+      missing_ != Kind::kOlderCopy && HasTakenOver(*expected_, present_, look, is_between_sites);
   if (has_taken_over && present_.system_identifier == expected_->system_identifier) Advance();
   if (present_.system_identifier != before.system_identifier) databases_.ForgetOids();
   if (look.size) {

@@ -299,6 +299,19 @@ TEST(Takeover, FormerLeaderMustStayStoppedWhateverTheExporterRemembers) {
   }
 }
 
+TEST(Takeover, IsNoOlderCopyForTheExporterThatWasLostWithTheLeader) {
+  Sites sites;
+  sites["pg1"].sql = Primary(50'000'000);
+  sites["pg1"].sql.commits = CommitWaiters{.flushed = 50'000'000, .confirmed = {}};
+  sites.Run(10);
+  sites.LoseFirstSite(Answer::kRefused);
+  sites.PromoteCloud();
+  sites["pgc1"].sql = Primary(2000, 2, 2);
+  sites.RestartExporter(WithPatroni(), true);
+  EXPECT_THAT(sites.Run(30), Not(Contains("older_data")));
+  ExpectFirstSiteToStayStopped(sites);
+}
+
 TEST(Takeover, DemotedSiteMustNotGetItsEtcdBackUntilItIsAStandby) {
   Sites sites;
   sites.Run(10);
