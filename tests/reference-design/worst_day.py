@@ -44,6 +44,7 @@ class Day:
     def __init__(self, world):
         self.world, self.home, self.cloud = world, *world.sites
         await_quiet(world)
+        world.open_pages.clear()  # The power fails before the test notifications have ended.
         self.home.sql("create table if not exists writes (number int)")
         self.user = Client(self._write, interval_seconds=1, at_once=5, numbers=NUMBERS)
         self.leader_count = Client(self._refuse_two_leaders, interval_seconds=2)
@@ -175,7 +176,8 @@ class Day:
         takeover = next(row for row in rows if (row["kind"], row["name"]) == ("outage", "postgres sentinel-cluster"))
         assert abs(float(takeover["seconds"]) - (self.promoted - self.lost)) <= SECONDS_OF_DOUBT, takeover
         assert not takeover["lost_seconds"] or float(takeover["lost_seconds"]) >= lost_seconds - 1, takeover
-        assert "Site on-premise was lost" in self.report("incident", "--at", time.strftime("%F %T", time.gmtime(self.promoted)))
+        incident = self.report("incident", "--at", time.strftime("%F %T", time.gmtime(self.promoted)))
+        assert "Site on-premise was lost" in incident and f"from {takeover['start'][11:19]} to" in incident, incident
 
 
 def own_status(world):
@@ -232,7 +234,8 @@ def slow_day(world):
     day.await_service(day.cloud)
     day.fail_back()
     day.end()
-    assert pages(world) == ["PostgresPromoteByHand", "SiteDown", "SiteUnreachable"], pages(world)
+    # The old host's Prometheus has not seen the loss, so it reports the second outage as a SiteDown of its own.
+    assert set(pages(world)) == {"PostgresPromoteByHand", "SiteDown", "SiteUnreachable"}, pages(world)
     day.check_reports()
 
 
