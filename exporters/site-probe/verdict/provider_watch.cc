@@ -4,6 +4,7 @@
 
 void ProviderWatch::Configure(const SitesOptions& options) {
   policy_ = options.policy;
+  cached_for_ = options.HasResolver(ResolverRole::kAuthoritative) ? Duration() : policy_.ttl;
   stale_after_ = HoldsFor(kProviderBackoffIntervals * options.path.interval, policy_.timeout);
   std::erase_if(sites_,
                 [&](auto& item) { return std::ranges::count(options.sites, item.first, &SiteOptions::name) == 0; });
@@ -44,7 +45,7 @@ std::optional<FailoverDeadline> ProviderWatch::DeadlineOf(const std::string& sit
   const auto found = sites_.find(site);
   if (found == sites_.end() || !found->second.failure) return std::nullopt;
   const Failure& failure = *found->second.failure;
-  const Instant deadline = failure.first_end + policy_.detection_time();
+  const Instant deadline = failure.first_end + policy_.detection_time() + cached_for_;
   if (now.at <= deadline) return FailoverDeadline{now.Unix(deadline), false};
   // One old attempt is no proof, because the site may have recovered right after it.
   const bool proven = failure.last_begin >= deadline && now.at - failure.last_begin <= stale_after_;

@@ -154,6 +154,7 @@ class ProviderWatch {
   bool ExplainsRemoval(const Site& site, Instant at) const;
 
   ProviderPolicy policy_;
+  Duration cached_for_{};  // Without a name server of the zone, a change of the record shows this much later.
   Duration stale_after_{};
   std::map<std::string, Site> sites_;
 };

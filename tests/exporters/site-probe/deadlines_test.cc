@@ -44,4 +44,16 @@ TEST(Deadlines, ACheckThatFailsHalfOfTheTimeIsReportedWithinFourMinutes) {
   }
 }
 
+TEST(Deadlines, AFailoverThatOnlyCachesShowIsDueOneTtlLater) {
+  const auto due = [](const SitesOptions& options) {
+    Sites sites(options);
+    Step(sites, Check(0, "home", kProviderCheck));
+    Step(sites, Check(5, "home", kProviderCheck, Reason::kConnectRefused));
+    return sites.Snapshot(NowAt(6)).sites.at(0).failover_deadline.value().unix_seconds;
+  };
+  SitesOptions only_caches = TwoSites();
+  std::erase_if(only_caches.resolvers, [](auto& resolver) { return resolver.role == ResolverRole::kAuthoritative; });
+  EXPECT_NEAR(due(only_caches) - due(TwoSites()), 20, 0.001);
+}
+
 }  // namespace deadlines_test
