@@ -1375,7 +1375,6 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
-      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - alert: PostgresNoFailoverCandidate
         expr: >-
           (
@@ -1384,9 +1383,7 @@ groups:
                 postgres_ha_patroni_failover_candidates and present_over_time(postgres_ha_patroni_failover_candidates[89s])
               )
               and on (namespace, env, environment, team, pg_cluster, target_site) (
-                max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                  postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
-                ) == 1
+                (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
               )
               and (
                 (postgres:sites_expecting_standby and present_over_time(postgres:sites_expecting_standby[89s]))
@@ -1399,13 +1396,7 @@ groups:
                     )
                     unless on (namespace, env, environment, team, pg_cluster) (
                       postgres:sites_without_standby
-                      or label_join(
-                        label_join(
-                          ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
-                          "pg_cluster", "", "scope"
-                        ),
-                        "target_site", "", "who"
-                      )
+                      or label_join(ha_cause_info{cause="former_leader_site",exported_service=""}, "pg_cluster", "", "scope")
                     )
                   )
                 )
@@ -3010,7 +3001,6 @@ groups:
 
       # Candidates on the leader's site, if it should have more than one member or if members of other sites are eligible.
       # The leader's Patroni cluster may span two sites with one member on each. Replicas of a standby cluster do not count.
-      # After a takeover, their members must stay stopped. PostgresStandbyMissing reports them, and nothing pages.
       - alert: PostgresStandbyMissing
         expr: >-
           (
@@ -3037,9 +3027,7 @@ groups:
                     and present_over_time(postgres_ha_patroni_failover_candidates[89s])
                   )
                   and on (namespace, env, environment, team, pg_cluster, target_site) (
-                    max by (namespace, env, environment, team, pg_cluster, target_site, member) (
-                      postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])
-                    ) == 1
+                    (postgres_ha_member_writable and present_over_time(postgres_ha_member_writable[89s])) == 1
                   )
                   and (
                     postgres:sites_expecting_standby
@@ -3053,11 +3041,8 @@ groups:
                         unless on (namespace, env, environment, team, pg_cluster) (
                           (postgres:sites_without_standby and present_over_time(postgres:sites_without_standby[89s]))
                           or label_join(
-                            label_join(
-                              ha_cause_info{service="postgres",cause="former_leader_site",exported_service=""},
-                              "pg_cluster", "", "scope"
-                            ),
-                            "target_site", "", "who"
+                            ha_cause_info{cause="former_leader_site",exported_service=""},
+                            "pg_cluster", "", "scope"
                           )
                         )
                       )

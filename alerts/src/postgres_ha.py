@@ -575,7 +575,8 @@ RULES: list[Rule] = [
               postgres_ha_patroni_role{role=~"replica|sync_standby|quorum_standby"} == 1
               unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1
             )
-            unless on (pg_cluster) (postgres:sites_without_standby or postgres:former_leader_sites)"""),
+            unless on (pg_cluster) (
+              postgres:sites_without_standby or label_join(ha_cause_info{cause="former_leader_site"}, "pg_cluster", "", "scope"))"""),
     record(
         "postgres:sites_expecting_standby",
         why="A site should have several members, or its only member has streamed to a standby that is not configured.",
@@ -590,7 +591,7 @@ RULES: list[Rule] = [
             eligible.""",
         expr="""
             max by (pg_cluster, target_site) (fresh(postgres_ha_patroni_failover_candidates))
-            and on (pg_cluster, target_site) postgres:member_writable:fresh == 1
+            and on (pg_cluster, target_site) fresh(postgres_ha_member_writable) == 1
             and on (pg_cluster, target_site) (
               postgres:sites_expecting_standby
               or

@@ -108,14 +108,14 @@
 - {rule: "postgres:failover_candidates:fresh", alert: PostgresNoFailoverCandidate, name: minimum over observers,
    old: "max by (pg_cluster, target_site) (fresh", new: "min by (pg_cluster, target_site) (fresh"}
 - {rule: "postgres:failover_candidates:fresh", alert: PostgresNoFailoverCandidate,
-   name: the other site's, old: "and on (pg_cluster, target_site) postgres:member_writable:fresh == 1",
+   name: the other site's, old: "and on (pg_cluster, target_site) fresh(postgres_ha_member_writable) == 1",
    new: ""}
 - {rule: "postgres:sites_expecting_standby", alert: PostgresNoFailoverCandidate,
    name: a site of one member, old: "> 1", new: ">= 1"}
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: a standby cluster has none to promote here,
    old: 'unless on (pg_cluster, target_site) postgres_ha_patroni_role{role="standby_leader"} == 1', new: ""}
 - {rule: "postgres:own_replicas", alert: PostgresNoFailoverCandidate, name: together with a site without any,
-   old: "unless on (pg_cluster) (postgres:sites_without_standby or postgres:former_leader_sites)", new: ""}
+   old: "postgres:sites_without_standby or", new: ""}
 - {rule: "postgres:healthy_members:count", alert: PostgresStandbyMissing, name: missing details counted as down,
    old: "unless on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 0\n              unless",
    new: "and on (pg_cluster, target_site, member) (\n              max by (pg_cluster, target_site, member) (\n                postgres_ha_replication_receiver_streaming) == 1\n              unless"}
