@@ -2,6 +2,7 @@
 import pathlib
 import re
 
+import report_summaries
 import suite
 from rule import P0, P1, Alert
 from settings import Settings
@@ -34,6 +35,8 @@ def files() -> dict[pathlib.Path, str]:
     alerts, examples = ROOT / "alerts", ROOT / "packaging/examples"
     texts = {alerts / name: text for name, text in suite.rule_files(Settings()).items()}
     texts |= {examples / "alertmanager" / name: text for name, text in suite.alertmanager_files(Settings()).items()}
+    texts[ROOT / "exporters/sentinelctl/reports/summaries.inc"] = report_summaries.table(
+        [rule for _, rules in suite.sources(Settings()) for rule in rules if isinstance(rule, Alert)])
     for path, pattern, part in (
             (examples / "alertmanager.yml", r"^inhibit_rules:\n(?:  .*\n)+", suite.inhibit_rules(Settings())),
             (alerts / "PAGES.md", rf"^{re.escape(PAGES_HEAD)}(?:\|.*\n)*", table_of_pages())):

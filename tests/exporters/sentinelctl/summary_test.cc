@@ -48,9 +48,9 @@ TEST(Summary, HasTheLabelsAndTheValueUpToTheFirstOtherAction) {
 
 TEST(Summary, ABranchingSummaryGivesWayToAPlainOneAndTheLabels) {
   EXPECT_EQ(Worded("PostgresStandbyMissing", {{"pg_cluster", "orders"}, {"target_site", "cloud"}}, "{{ if }}", 2),
-            "orders: missing members: 2 (target_site=cloud)");
+            "orders: 2 members are missing (target_site=cloud)");
   EXPECT_EQ(Worded("PostgresStandbyMissing", {{"pg_cluster", "orders"}, {"target_site", "local"}}, "{{ if }}", 1),
-            "orders: missing members: 1");
+            "orders: 1 member is missing");
 }
 
 TEST(Summary, OneThatEndsWithItsSiteNeedsNoPlainOne) {
@@ -69,6 +69,8 @@ TEST(Summary, TheValueAndTheKindSelectAmongPlainSummaries) {
   EXPECT_EQ(reload({}), "a: the exporter rejected its configuration, has errors or drops samples");
   EXPECT_EQ(Worded("SiteCertificateExpiring", {{"target_site", "home"}}, "{{ if }}", 65),
             "home: a certificate expires in 1 min 5 s");
+  EXPECT_EQ(Worded("SiteCertificateExpiring", {}, "{{ if }}", -1), "a certificate has expired");
+  EXPECT_EQ(Worded("SiteCertificateExpiring", {}, "{{ if }}"), "a certificate expires soon, or has expired");
   EXPECT_EQ(Worded("RedisFailover", {{"scope", "jobs"}, {"node", "r1"}, {"kind", "restart"}}, "{{ if }}", 3),
             "jobs: r1 restarted 3 times within an hour (kind=restart)");
   EXPECT_EQ(
@@ -189,7 +191,7 @@ std::vector<std::pair<std::string, std::string>> ShippedSummaries() {
 TEST(Summary, NoAlertOfTheSuiteIsCutOffInMidSentence) {
   for (const auto& [name, summary] : ShippedSummaries()) {
     const bool has_row = !Worded(name, {}, "").empty();
-    EXPECT_TRUE(has_row || HasPlainBeginning(summary)) << name << " needs a row in kPlainSummaries";
+    EXPECT_TRUE(has_row || HasPlainBeginning(summary)) << name << " belongs in alerts/src/report_summaries.py";
   }
 }
 
