@@ -64,7 +64,7 @@ ReportCard CardIn(JsonView value) {
   return card;
 }
 
-// Releases up to 93d0b4f9 send no `row_facts`. Their texts can no longer change, so they are safe to match.
+// Releases up to 0.5.0 send no `row_facts`. Their texts can no longer change, so they are safe to match.
 void AddFactsOfOlderPeer(const std::string& program, ReportCard& card) {
   const std::set<std::string_view> general = {"Why", "Do now", "Clients", "Last success"};
   const bool is_probe = program == "site-probe-exporter";
@@ -72,12 +72,12 @@ void AddFactsOfOlderPeer(const std::string& program, ReportCard& card) {
     const std::string_view first_word = Trim(std::string_view(text).substr(0, text.find(' ')), ":,");
     if (is_probe && !general.contains(heading)) card.faults.push_back({heading, text});
     if (!is_probe && heading == "Why") card.faults.push_back({std::string(first_word), text});
-    // Releases up to f00b85f7 name another runbook.
+    // Releases up to 0.4.0 name another runbook.
     if (text.starts_with("If the leader's site is lost, promote that member")) card.runbook = "PostgresPromoteByHand";
   }
 }
 
-// Releases up to 0816c68 send no `survival`. Their titles can no longer change, so they are safe to match.
+// Releases up to 0.2.0 send no `survival`. Their titles can no longer change, so they are safe to match.
 Survival SurvivalOfOlderPeer(const ReportCard& card) {
   if (card.title.empty()) return Survival::kNotJudged;
   if (card.grade == Grade::kUnknown || card.title.starts_with("It is unknown")) return Survival::kUnknown;
@@ -132,7 +132,7 @@ Forecast ForecastIn(JsonView value) {
   return forecast;
 }
 
-// Releases up to f00b85f7 do not send this list. A machine without a healthy server comes closest.
+// Releases up to 0.4.0 do not send this list. A machine without a healthy server comes closest.
 std::vector<std::string> FailedMachinesIn(JsonView list, const std::vector<Forecast>& forecasts) {
   std::set<std::string> failed;
   for (JsonView name : list.Items()) failed.insert(NameIn(name));

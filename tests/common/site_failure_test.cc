@@ -67,7 +67,7 @@ struct World {
   ReportCard postgres{Grade::kGood, "PostgreSQL cluster shop is up", "", {}, ""};
   ReportCard probe{Grade::kGood, "shop.test is up", "", {}, ""};
   bool has_probe = true;
-  bool is_released = false;     // The peers are of release f00b85f7.
+  bool is_released = false;     // The peers are of release 0.4.0.
   bool is_reworded = false;     // The peers have other headings and sentences.
   double silent_seconds = 120;  // Since the last response of the exporters that are silent.
 

@@ -1,4 +1,4 @@
-"""Checks what 975e334 did with two lists of machines: a partial one passes, and addresses with a prefix length do not."""
+"""Checks what 0.3.0 did with two lists of machines: a partial one passes, and addresses with a prefix length do not."""
 import os
 import pathlib
 import subprocess

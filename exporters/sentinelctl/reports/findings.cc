@@ -72,7 +72,7 @@ std::string CausesQuery(const Alert& alert, std::string_view summary) {
   const bool takes_any_fault = alert.name.ends_with("NeedsAttention");
   const std::string matcher = takes_any_fault ? R"(cause_level!="note")" : "cause_alert=" + JsonQuote(alert.name);
   std::string query = "ha_cause_level_info{" + matcher + "}";
-  // The causes of releases before f00b85f7 name no alert.
+  // The causes of releases before 0.4.0 name no alert.
   if (summary.find("ha_cause_level_info") != summary.npos)
     query += " or (ha_cause_info{} unless on (job, instance) ha_cause_level_info{})";
   return query;

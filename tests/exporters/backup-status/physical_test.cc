@@ -479,7 +479,7 @@ TEST_F(PhysicalTest, WhatWasFoundSurvivesARestart) {
   EXPECT_THAT(after.Result(), Says("incomplete, lost"));
 }
 
-// Release 0816c68 remembered each archive as a database of its own.
+// Release 0.2.0 remembered each archive as a database of its own.
 TEST_F(PhysicalTest, AnOldStateDoesNotMakeThePartsOfABaseBackupMissing) {
   std::vector<std::string> files;
   for (int day = 2; day < 6; ++day) {
