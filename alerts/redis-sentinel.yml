@@ -3028,8 +3028,8 @@ groups:
           site: all
         annotations:
           summary: >-
-            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }} gone,
-            but still listed{{ range printf "group by (deployment)
+            {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end }}
+            unreachable, but still listed{{ range printf "group by (deployment)
             (redis_sentinel_deployment_info{master_name=%q,deployment!=%q,namespace=%q,env=%q,environment=%q,team=%q})"
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
@@ -3082,10 +3082,10 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a replica
-            and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither
-            promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group by
-            (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
+            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
+            replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover
+            neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no{{ range printf "group
+            by (cause, who, is) (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisReplicaListWrong',who!~'|site
             .+',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''} or
             ha_cause_info{service='redis',scope=%q,cause=~'foreign|listed_twice',namespace=%q,env=%q,environment=%q,team=%q,exported_service=''})"
             $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team $labels.master_name
@@ -3233,7 +3233,7 @@ groups:
             $labels.master_name $labels.master_name $labels.namespace $labels.env $labels.environment $labels.team | query }}
             (deployment {{ .Labels.deployment }}){{ end }}
           description: >-
-            The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
+            The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well{{ range
             printf "group by (cause, who, is)
             (ha_cause_level_info{service='redis',scope=%q,cause_alert='RedisRdbFailing',who!~'|site

@@ -379,7 +379,7 @@ RULES: list[Rule] = [
             unless on (master_name) redis:missing_sentinels:fresh > 0""",
         summary="""
             {{ $labels.master_name }}: {{ $value }} {{ if eq $value 1.0 }}Sentinel is{{ else }}Sentinels are{{ end
-            }} gone, but still listed""",
+            }} unreachable, but still listed""",
         description="""
             All expected Sentinels respond, but they still list others. Sentinels never
             forget each other, and each one counts towards the majority that a failover needs.""",
@@ -399,7 +399,7 @@ RULES: list[Rule] = [
             {{ $labels.master_name }}: {{ $value }} {{ $labels.kind }} {{ if eq $value 1.0 }}replica{{ else
             }}replicas{{ end }}""",
         description="""
-            ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a
+            ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a
             replica and loses its data. unknown: this replica follows the master, but no Sentinel lists it. A
             failover neither promotes nor reconfigures it, unless it is unlisted because of replica-announced no"""
         + _causes_of("RedisReplicaListWrong", "foreign|listed_twice") + ".",
@@ -503,7 +503,7 @@ RULES: list[Rule] = [
             )""",
         summary="{{ $labels.master_name }}/{{ $labels.node }}: cannot save its snapshot",
         description="""
-            The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
+            The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
             stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as
             well"""
         + _causes_of("RedisRdbFailing", "rdb") + ".",

@@ -45,13 +45,13 @@ RedisNoMaster: >-
 RedisNobodyLooking: >-
   The exporter runs, but would not notice a failure. Redis may be healthy. The exporter's status page shows the reason.
 RedisRdbFailing: >-
-  The last RDB save or AOF rewrite failed: the disk is full, or there was not enough memory to fork. With
+  The last RDB save or AOF rewrite failed. Its log says whether space, permissions or memory were lacking. With
   stop-writes-on-bgsave-error the master will refuse writes, and full copies for replicas may fail as well.
 RedisReadOnlyErrors: >-
   They failed, and are a large share of all writes. CLIENT LIST on this replica shows the clients. Point them at the
   master.
 RedisReplicaListWrong: >-
-  ghost: the Sentinels list this replica, but it is gone. Whatever Redis gets its address next is made a replica and
+  ghost: the Sentinels list this replica, but cannot reach it. Whatever Redis gets its address next is made a replica and
   loses its data. unknown: this replica follows the master, but no Sentinel lists it. A failover neither promotes nor
   reconfigures it, unless it is unlisted because of replica-announced no.
 RedisReplicaMissing: >-

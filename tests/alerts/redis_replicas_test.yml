@@ -28,7 +28,7 @@ tests:
           - exp_labels: {master_name: a, severity: warning, priority: P2, component: redis,
                          site: all}
             exp_annotations:
-              summary: "a: 1 Sentinel is gone, but still listed"
+              summary: "a: 1 Sentinel is unreachable, but still listed"
       - {eval_time: 15m, alertname: RedisGhostSentinel}
 
   - name: "RedisReplicaListWrong: ghosts and unknown ones fire after 10 min, seen by one of two
