@@ -40,24 +40,10 @@ bool BeganWith(const Outage& outage, const Alert& link) {
   return outage.start <= link.begin && link.begin <= std::min(outage.end, outage.start + kLinkAlertDelaySeconds);
 }
 
-// Reads what the rules have concluded. The values of `behind_link` are times.
-absl::StatusOr<std::optional<HiddenSite>> RecordedHiddenSite(const Prometheus& prometheus, const Outage& outage) {
-  const std::string window = absl::StrFormat("[%.0fs]", outage.end - outage.start + 1);
-  const std::string hidden = DatabaseOf(outage) + ":behind_link{scope=" + JsonQuote(outage.scope) + "}" + window;
-  const auto until = prometheus.At(outage.end, absl::StrFormat("max(max_over_time(%s) and min_over_time(%s) < %.0f)",
-                                                               hidden, hidden, outage.start + kSameIncidentSeconds));
-  if (!until.ok()) return until.status();
-  if (until->empty()) return std::nullopt;
-  const auto sites = prometheus.At(
-      outage.end, "group by (target_site) (last_over_time(" + DatabaseOf(outage) + ":unreached_sites" + window + "))");
-  if (!sites.ok()) return sites.status();
-  if (sites->size() != 1) return std::nullopt;
-  return HiddenSite{.name = sites->at(0).Label("target_site"), .until = until->at(0).last()};
-}
-
-// For a store without those records, and for the Prometheus on the hidden site, which saw the service work.
+// For a store without the rules' records, and for the Prometheus on the hidden site, which saw the service work.
 absl::StatusOr<std::optional<HiddenSite>> HiddenSiteOfAlert(const Prometheus& prometheus, const Outage& outage,
-                                                            const Alert& link) {
+                                                            const Alert* link) {
+  if (link == nullptr) return std::nullopt;
   const auto holders =
       prometheus.At(outage.start,
                     "group by (service, exported_service, scope, target_site) (ha_holder_info and on (instance, "
@@ -65,15 +51,38 @@ absl::StatusOr<std::optional<HiddenSite>> HiddenSiteOfAlert(const Prometheus& pr
   if (!holders.ok()) return holders.status();
   const auto holder = std::ranges::find_if(*holders, [&](auto& series) { return IsOfDatabase(series, outage); });
   if (holder == holders->end() || holder->Label("target_site") == LabelOf(outage.target, "site")) return std::nullopt;
-  if (holder->Label("target_site") != link.subject) {
-    const auto up = prometheus.At(link.begin, "ha_service_up == 1");
+  if (holder->Label("target_site") != link->subject) {
+    const auto up = prometheus.At(link->begin, "ha_service_up == 1");
     if (!up.ok()) return up.status();
     const auto is_same = [&](auto& series) {
       return series.Label("service") == outage.service && series.Label("scope") == outage.scope;
     };
     if (std::ranges::none_of(*up, is_same)) return std::nullopt;
   }
-  return HiddenSite{.name = holder->Label("target_site"), .until = link.end};
+  return HiddenSite{.name = holder->Label("target_site"), .until = link->end};
+}
+
+// Where the rules have recorded `behind_link`, whose values are times, it alone decides from when and until when.
+absl::StatusOr<std::optional<HiddenSite>> HiddenSiteOf(const Prometheus& prometheus, const Outage& outage,
+                                                       const Alert* link) {
+  const std::string window = absl::StrFormat("[%.0fs]", outage.end - outage.start + 1);
+  const std::string hidden = DatabaseOf(outage) + ":behind_link{scope=" + JsonQuote(outage.scope) + "}" + window;
+  const auto since = prometheus.At(outage.end, "min(min_over_time(" + hidden + "))");
+  if (!since.ok()) return since.status();
+  const auto until = prometheus.At(outage.end, "max(max_over_time(" + hidden + "))");
+  if (!until.ok()) return until.status();
+  if (since->empty() || until->empty()) return HiddenSiteOfAlert(prometheus, outage, link);
+  if (since->at(0).last() >= outage.start + kSameIncidentSeconds) return std::nullopt;
+  const auto sites = prometheus.At(outage.end, "group by (target_site) (last_over_time(" + DatabaseOf(outage) +
+                                                   ":unreached_sites{}" + window + "))");
+  if (!sites.ok()) return sites.status();
+  if (sites->size() == 1) return HiddenSite{.name = sites->at(0).Label("target_site"), .until = until->at(0).last()};
+  // In a store for both sites, each one is out of the other's reach.
+  const auto of_alert = HiddenSiteOfAlert(prometheus, outage, link);
+  if (!of_alert.ok()) return of_alert.status();
+  std::optional<HiddenSite> site = *of_alert;
+  if (site) site->until = until->at(0).last();
+  return site;
 }
 
 // Prometheus may learn of both outages only after they have ended.
@@ -123,8 +132,7 @@ bool DeductHiddenTime(const HiddenSite& site, const std::vector<Outage>& of_site
 // Returns the same. `link` is the alert with which the outage began, or null.
 absl::StatusOr<bool> DeductBrokenLink(const Prometheus& prometheus, const Alert* link, Outage& outage) {
   if (!outage.was_down || DatabaseOf(outage).empty()) return true;
-  auto found = RecordedHiddenSite(prometheus, outage);
-  if (found.ok() && !*found && link != nullptr) found = HiddenSiteOfAlert(prometheus, outage, *link);
+  const auto found = HiddenSiteOf(prometheus, outage, link);
   if (!found.ok()) return found.status();
   const std::optional<HiddenSite>& site = *found;
   if (!site) return true;
