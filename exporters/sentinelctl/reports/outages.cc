@@ -17,6 +17,7 @@ namespace {
 constexpr double kClockToleranceSeconds = 10;     // A smaller offset may be just the duration of the scrape.
 constexpr double kBetweenExportersSeconds = 120;  // How far two exporters may disagree about the time of one event.
 constexpr double kWithinExporterSeconds = 5;      // How far one exporter may date a change outside of its outage.
+constexpr double kNoDowntimeSeconds = 0.005;      // A report prints less as "0.00 s".
 
 // What one exporter reports of one service.
 struct ServiceView {
@@ -115,6 +116,13 @@ bool HappenedDuring(const Change& change, const Outage& outage) {
   return outage.end > 0 && change.time >= outage.start - margin && change.time <= outage.end + margin;
 }
 
+// An exporter whose first poll failed, and that was then stopped, ends that outage at its next start. It has observed
+// neither a beginning nor any downtime, as on a host that booted without its network.
+bool IsOnlyFailedFirstPoll(const Outage& outage) {
+  const bool ended_later = outage.end > outage.start + kWithinExporterSeconds;
+  return outage.low_seconds < kNoDowntimeSeconds && !outage.high_seconds && ended_later && outage.change.kind.empty();
+}
+
 // Returns the finished outage and the changes of a view, by the exporter's clock.
 std::vector<Outage> PastEventsOf(const ServiceView& view) {
   std::vector<Outage> events;
@@ -127,6 +135,7 @@ std::vector<Outage> PastEventsOf(const ServiceView& view) {
       for (auto& [number, change] : view.changes)
         if (HappenedDuring(change, last)) outage.change = change;
     }
+    if (IsOnlyFailedFirstPoll(outage)) events.pop_back();
   }
   const auto add = [&](const Change& change) {
     if (auto event = WithoutDowntime(last, change)) events.push_back(*std::move(event));

@@ -85,6 +85,20 @@ TEST(Incident, GivesTheCauseOfAnOutageBetweenTwoScrapes) {
   EXPECT_THAT(MarkdownOf({OutagesIn(all)}), HasSubstr("Cause: pg1: the disk is full."));
 }
 
+TEST(Incident, AFailedFirstPollBeforeARestartIsNoOutage) {
+  const auto reported = [](double seconds, double low_seconds) {
+    return std::vector{Of("ha_last_outage_start_timestamp_seconds", kStart),
+                       Of("ha_last_outage_end_timestamp_seconds", kStart + seconds),
+                       Of("ha_last_outage_low_seconds", low_seconds)};
+  };
+  auto all = reported(53, 0);
+  EXPECT_TRUE(OutagesIn(all).empty());
+  all.push_back(Of("ha_last_outage_high_seconds", 100));
+  EXPECT_EQ(OutagesIn(all).size(), 1u) << "the exporter saw it begin";
+  EXPECT_EQ(OutagesIn(reported(53, 2)).size(), 1u) << "the exporter saw it last";
+  EXPECT_EQ(OutagesIn(reported(0, 0)).size(), 1u) << "the exporter was lost with the service";
+}
+
 TEST(Incident, OfACheckIsOverAlthoughItsPageKeepsFiring) {
   Incident incident{{{kServiceOfChecks, "none/web", {}, kStart, kStart + 200, 190, 200, 210}}};
   incident.reported = kStart + 290;
