@@ -45,7 +45,6 @@ class ApiFacts {
   bool KeepsFailing(const std::string& path, Instant now) const;
   bool DefaultGroupIsOff(Instant now) const;
   const std::string& error() const { return error_; }  // Of the last poll.
-  ApiState last_state() const { return state_.Last() ? *state_.Last() : ApiState::kDisabled; }
   // Whether the last look ended after `at`; one without an API need not look.
   bool LookedSince(Instant at) const { return !enabled_ || state_.end() >= at; }
   const ApiSnapshot& snapshot() const { return *snapshot_; }  // empty before the first look
