@@ -16,13 +16,7 @@ std::optional<int> ToCount(const std::optional<std::string>& text) {
   return number && *number >= 0 && *number <= INT32_MAX ? std::optional(static_cast<int>(*number)) : std::nullopt;
 }
 
-// ACL LIST shows passwords in the same form.
-std::string DigestOf(const std::string& password) {
-  const Sha256Digest digest = Sha256(password);
-  return LowerHex(std::string(digest.begin(), digest.end()));
-}
-
-// Passwords are only compared, so they need not be kept.
+// Passwords are only compared, so they need not be kept. ACL LIST shows the same digests.
 std::map<std::string, std::string> SettingsIn(const Reply& reply) {
   std::map<std::string, std::string> settings;
   const std::vector<Reply>& items = reply.items;
@@ -31,7 +25,7 @@ std::map<std::string, std::string> SettingsIn(const Reply& reply) {
     const std::string& value = items[i + 1].text;
     const bool is_password =
         !value.empty() && (name.ends_with("pass") || name.ends_with("auth") || name.ends_with("password"));
-    if (items[i + 1].type == Reply::kString) settings.emplace(name, is_password ? DigestOf(value) : value);
+    if (items[i + 1].type == Reply::kString) settings.emplace(name, is_password ? HexSha256(value) : value);
   }
   return settings;
 }
@@ -146,7 +140,7 @@ void ReadUsers(const Reply& reply, NodeSettings& settings) {
     }
     for (std::string_view hash : hashes) settings.passwords[name].emplace(hash.substr(1));
     if (!hashes.empty())
-      users[user + " passwords"] = DigestOf(Joined(std::vector<std::string>(hashes.begin(), hashes.end())));
+      users[user + " passwords"] = HexSha256(Joined(std::vector<std::string>(hashes.begin(), hashes.end())));
   }
   if (!users.empty()) settings.users = std::make_shared<const decltype(users)>(std::move(users));
 }

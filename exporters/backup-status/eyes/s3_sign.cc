@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/sha256.h"
 #include "common/text/strings.h"
 #include "exporters/backup-status/eyes/digest.h"
 #include "exporters/backup-status/zone.h"
@@ -10,12 +11,6 @@ namespace {
 
 // Of a request without a body.
 constexpr char kNoBody[] = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-
-std::string HexOfSha256(std::string_view text) {
-  Digest digest(Digest::kSha256);
-  digest.Add(text);
-  return LowerHex(digest.Finish());
-}
 
 }  // namespace
 
@@ -42,7 +37,7 @@ std::vector<std::string> S3Sign(const S3Request& request, const S3Keys& keys, co
   const std::string canonical =
       "GET\n" + request.path + "\n" + S3Query(request) + "\n" + lines + "\n" + names + "\n" + kNoBody;
   const std::string scope = day + "/" + region + "/s3/aws4_request";
-  const std::string to_sign = "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + HexOfSha256(canonical);
+  const std::string to_sign = "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" + HexSha256(canonical);
   std::string key = HmacSha256("AWS4" + keys.secret, day);
   for (const std::string& part : {region, std::string("s3"), std::string("aws4_request")}) key = HmacSha256(key, part);
   std::vector<std::string> signed_headers;

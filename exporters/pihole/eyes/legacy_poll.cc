@@ -15,11 +15,6 @@ bool IsHexadecimal(const std::string& token) {
   return token.find_first_not_of("0123456789abcdefABCDEF") == token.npos;
 }
 
-std::string HexSha256(const std::string& text) {
-  const Sha256Digest digest = Sha256(text);
-  return LowerHex(std::string(digest.begin(), digest.end()));
-}
-
 void Forget(ApiSnapshot& snapshot) {
   snapshot.summary.value = nullptr;
   snapshot.blocking.value = nullptr;
