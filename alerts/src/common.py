@@ -59,7 +59,8 @@ def with_failed_machine(rules: list[Rule], service: str, window: str, needs: dic
 
     window: how long the label stays. It has to outlast the alerts, because a label that changes starts a new one.
     needs: for each alert, a series without which it cannot fire. That keeps it firing if no machine has failed.
-    These alerts share a record, which is named after the first. So they should have one interval, and must fit into one group."""
+    These alerts share a record, which is named after the first. They must fit into one group, in case the settings
+    remove their waiting times."""
     failed = f'group by (scope, failed_machine) (last_over_time(ha_failed_machine_info{{service="{service}"}}[{window}]))'
     # A choice between two machines could change at each evaluation, and the alert would then never fire.
     shared = f"""
@@ -120,7 +121,7 @@ def no_exporter(begin: str, job: str, marker: str, unwatched: str, priority: str
             was in several environments at once. Another program's target in this job does not replace an exporter.""",
         expr=f"""
             (group(({lately}) unless on (ANY_ENVIRONMENT, job, instance) (
-              ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or {shared_address})))
+              ({marker}) unless on (ANY_ENVIRONMENT, job, instance) (up == 0 or in_other_jobs({shared_address}))))
             unless on () ({marker} or sentinel_exporter_build_info{{job="{job}"}} and on (job, instance) ({lately}))
             or (group(up{{job="{job}"}}) unless on () (up{{job="{job}"}} == 1 or {marker}))
             or (absent(up{{job="{job}"}}) unless on () ({lately})))
@@ -142,7 +143,7 @@ def exporter_down(begin: str, job: str, marker: str, left: str) -> Alert:
             recognised by its series of the last day.""",
         expr=f"""
             (max by (job, instance) (up{{job="{job}"}}) == 0 and on (job) up{{job="{job}"}} == 1
-            or max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker}))
+            or in_other_jobs(max by (job, instance) (up and on (job, instance) ({_within_a_day(marker)})) == 0 and on () ({marker})))
             unless on (job, instance) {begin.lower()}:exporters_out_of_reach""",
         summary="{{ $labels.instance }}: the exporter does not respond",
         description=f"Another exporter still monitors the service, but only from {left}",

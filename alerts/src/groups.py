@@ -41,13 +41,13 @@ def _source_of(alert: Alert) -> str:
 
 
 class Compiler:
-    def __init__(self, file: RuleFile, rules: Sequence[Rule], settings: Settings) -> None:
+    def __init__(self, file: RuleFile, rules: Sequence[Rule], settings: Settings, has_own_jobs: bool) -> None:
         self.file, self.settings = file, settings
         self.rewriter = Rewriter(
             settings.keep_labels, settings.selector, settings.node_selector,
             tuple(one for one in settings.selector if one.label in settings.keep_labels), settings.jobs, file.prefix,
             {one.name: settings.thresholds.get(one.name, one.value) for one in rules if isinstance(one, Threshold)},
-            {one.name: one for one in rules if isinstance(one, Named)}, settings.renamed_labels)
+            {one.name: one for one in rules if isinstance(one, Named)}, settings.renamed_labels, has_own_jobs)
 
     def compile(self, rule: Rule) -> Compiled:
         try:
@@ -206,17 +206,19 @@ def _with_tuned_alerts(prefix: str, rules: Sequence[Rule], settings: Settings) -
     return [replace(rule, expr=rule.expr.replace(f"|{TUNED_ALERTS}", pattern)) if isinstance(rule, Named) else rule for rule in rules]
 
 
-def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings) -> list[Group]:
-    """Raises ValueError if the rules are too deep, or do not fit into groups."""
+def groups_of(file: RuleFile, rules: Sequence[Rule], settings: Settings, has_own_jobs: bool = False) -> list[Group]:
+    """Raises ValueError if the rules are too deep, or do not fit into groups.
+
+    has_own_jobs: the rules are for a Prometheus that scrapes all exporters with the jobs of `targets`."""
     rules = _with_tuned_alerts(file.prefix, rules, settings)
-    compiler = Compiler(file, rules, settings)
+    compiler = Compiler(file, rules, settings, has_own_jobs)
     compiled = [compiler.compile(rule) for rule in rules
                 if (rule.name not in settings.leave_out if isinstance(rule, Alert) else rule.recorded)]
     if "site-probe" not in settings.exporters and file.group in EXPORTERS:
         compiled = without_site_probe(compiled)
     _check_depth(compiled)
     parts = parts_of(compiled, file.interval)
-    return _arranged(file.group, file, compiled, parts) + (_corrected_copies(compiler, parts) if file.services else [])
+    return _arranged(file.group, file, compiled, parts) + (_corrected_copies(compiler, parts) if file.services and not has_own_jobs else [])
 
 
 def links_group(settings: Settings) -> Group:

@@ -5,16 +5,17 @@ evaluates all of an expression, even if a part of it has no series.
 """
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
-from promql import Aggregation, Binary, Call, Matcher, Node, Selector, Shifted, names_in
+from promql import Aggregation, Binary, Call, Node, Selector, Shifted, names_in
 from rule import Compiled
 
-OF_SITE_PROBE = {Matcher("service", "=", '"site"'), Matcher("alertname", "=", '"SiteLinkDown"')}
+OF_SITE_PROBE = re.compile(r'service="site"|alertname=~?"Site\w+(\|Site\w+)*"')
 
 
 def _needs_site_probe(series: Selector) -> bool:
-    return series.name.startswith("site_") or not OF_SITE_PROBE.isdisjoint(series.matchers)
+    return series.name.startswith("site_") or any(OF_SITE_PROBE.fullmatch(str(matcher)) for matcher in series.matchers)
 
 
 def _pruned(node: Node, empty: set[str]) -> Node | None:

@@ -4,11 +4,15 @@
 - Each aggregation and each `on (...)` gets the kept labels, so that no rule mixes two environments.
 - The side of a join that must be unique is aggregated, unless it provably is unique.
 - A label of the exporters that the targets have, too, gets the name that Prometheus gives it: exported_LABEL.
+- The shared series are read from their corrected copies if Prometheus has renamed `service`.
+
+The scrape jobs that sentinel-rules writes need less: they rename no label of the rules, and have each address once.
 
 Expressions may use the following beyond PromQL:
 
     fresh(SERIES)               the series without samples that are too old to be evidence
     true_time(SERIES)           a timestamp that an exporter took, corrected for the error of its clock
+    A or in_other_jobs(B)       B is left out if sentinel-rules wrote the scrape jobs
     scalar(THRESHOLD)           the number
     DEFINITION{MATCHERS}        the expression of that name
     job="postgres-ha"           the name that the settings give to that job; job=~"JOBS" for all five
@@ -110,6 +114,7 @@ class Rewriter:
     thresholds: dict[str, float] = field(default_factory=dict)
     named: dict[str, Named] = field(default_factory=dict)
     renamed_labels: dict[str, str] = field(default_factory=dict)
+    has_own_jobs: bool = False  # sentinel-rules wrote the scrape job of each exporter.
     _shapes: dict[str, Shape] = field(default_factory=dict, init=False)
 
     def rewrite(self, expression: str) -> Node:
@@ -141,6 +146,8 @@ class Rewriter:
             if node.inner.name in self.named and not self.named[node.inner.name].recorded:
                 raise ValueError(f"{node.inner.name} has no past, because it is not recorded")
             return node
+        if isinstance(node, Binary) and isinstance(node.right, Call) and node.right.function == "in_other_jobs":
+            return self.expand(node.left if self.has_own_jobs else replace(node, right=node.right.arguments[0]))
         if isinstance(node, Call) and node.function == "fresh":
             return self._fresh(node.arguments[0])
         if isinstance(node, Call) and node.function == "true_time":
@@ -175,7 +182,7 @@ class Rewriter:
         node = map_children(node, lambda child: self.select(child, reads_only_time or passes_it_on))
         if isinstance(node, (Aggregation, Binary)):
             # Without honor_labels, a ServiceMonitor moves the address of an etcd member to exported_endpoint.
-            replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint", "exported_endpoint")}
+            replaced = {KEPT: self.kept_labels, "endpoint": ("endpoint",) if self.has_own_jobs else ("endpoint", "exported_endpoint")}
             labels = tuple(one for label in node.labels for one in replaced.get(label, (self._renamed(label),)))
             node = replace(node, labels=labels)
             return replace(node, copied=tuple(map(self._renamed, node.copied))) if isinstance(node, Binary) else node
@@ -190,7 +197,8 @@ class Rewriter:
             matchers += self.node_selector if node.name.startswith("node_") else self.selector
         # Where Prometheus renamed the label `service`, rules read the corrected copies of the shared series.
         is_chosen_elsewhere = only_time_is_read and not node.matchers
-        if node.name.startswith("ha_") and not is_chosen_elsewhere and all(one.label != "exported_service" for one in matchers):
+        may_have_copy = node.name.startswith("ha_") and not self.has_own_jobs
+        if may_have_copy and not is_chosen_elsewhere and all(one.label != "exported_service" for one in matchers):
             matchers.append(Matcher("exported_service", "=", '""'))
         return replace(node, matchers=tuple(dict.fromkeys(matchers)))
 
@@ -261,6 +269,11 @@ class Rewriter:
             return Shape(labels, labels if labels == argument.labels else argument.key)
         return argument
 
+    def _joins_one_target(self, node: Binary, right: Shape) -> bool:
+        """A target is in one environment. Other joins still list the kept labels, which their results or their uniqueness need."""
+        needs_only_match = node.operator in SET_OPERATORS or node.group == "group_left" and right == SCRAPED
+        return self.has_own_jobs and {"job", "instance"} <= set(node.labels) and needs_only_match
+
     def _separate_binary(self, node: Binary) -> tuple[Node, Shape]:
         left, left_shape = self._separate(node.left)
         right, right_shape = self._separate(node.right)
@@ -268,7 +281,8 @@ class Rewriter:
         if left_shape.is_scalar or right_shape.is_scalar:
             return node, right_shape if left_shape.is_scalar else left_shape
         if node.matching == "on":
-            on = _with_kept(node.labels, left_shape.has_environment() and right_shape.has_environment())
+            may_mix = left_shape.has_environment() and right_shape.has_environment() and not self._joins_one_target(node, right_shape)
+            on = _with_kept(node.labels, may_mix)
             node = replace(node, labels=on)
             if node.operator not in SET_OPERATORS:
                 node = replace(node,
